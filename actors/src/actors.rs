@@ -51,7 +51,8 @@ pub struct Actors {
     live_parts: LivePartRelay,
     crowds: Crowds,
     _crowd_reports: TaskGuard,
-    profiles: (Arc<ProfileChanges>, TaskGuard),
+    profiles: Arc<ProfileChanges>,
+    _profiles_task: TaskGuard,
     heats: HotRoomReporter,
     meter: ActorMeter,
     root: ActorRef<SupervisorMessage>,
@@ -100,14 +101,14 @@ impl Actors {
         hubs.write_with(encoder.clone());
         hubs.supervise_by(supervisor.clone());
         let connected_users = ConnectedUsers::new(options.presence.idle_after_ms);
-        let presence = start_presence(&cluster, (&dispatchers, &hubs, &encoder), &connected_users, &options)?;
+        let presence = start_presence(&cluster, &dispatchers, &hubs, &encoder, &connected_users, &options)?;
         let devices = Devices::new(cluster.clone(), connected_users.clone());
         let (leases, validity) = (dispatchers.session_leases(), dispatchers.cache_validity().clone());
         let session_ends = SessionEnds::serve(&cluster, &hubs, &connected_users, leases, &options);
         let typing = TypingRelay::new(cluster.clone(), dispatchers.clone(), hubs.clone(), encoder.clone());
         let live_parts =
             LivePartRelay::new(cluster.clone(), dispatchers.clone(), hubs.clone(), encoder.clone());
-        let profiles = ProfileChanges::start(&cluster, &dispatchers, &hubs, &encoder);
+        let (profiles, profiles_task) = ProfileChanges::start(&cluster, &dispatchers, &hubs, &encoder);
         let rooms = RoomActors::new(&cluster, &options);
         cluster.serve(ServiceId::ROOMS, Arc::new(RoomsForPeers(rooms.clone())));
         let crowds = Crowds::new();
@@ -157,6 +158,7 @@ impl Actors {
             crowds,
             _crowd_reports: crowd_reports,
             profiles,
+            _profiles_task: profiles_task,
             heats,
             meter,
             root,
@@ -208,7 +210,7 @@ impl Actors {
 
     /// Announces changed profiles.
     pub fn profile_changes(&self) -> &Arc<ProfileChanges> {
-        &self.profiles.0
+        &self.profiles
     }
 
     /// The actors' counters and gauges.
@@ -217,7 +219,7 @@ impl Actors {
     }
 
     /// Stops all actors and waits for their end. Commands that were already submitted to the cluster are
-    /// still answered.
+    /// still completed.
     pub async fn stop(self) {
         self.presence.stop();
         // First, since this end is wanted.
@@ -230,17 +232,19 @@ impl Actors {
 
 fn watch_root(supervisor: &TaskSupervisor, root: ActorRef<SupervisorMessage>) -> TaskGuard {
     const NAME: &str = "root of the actors";
-    let told = supervisor.clone();
+    let node = supervisor.clone();
     supervisor.start_vital(NAME, async move {
         // There is no error without a time limit.
         let _ = root.wait(None).await;
-        told.end_node(NAME);
+        node.end_node(NAME);
     })
 }
 
 fn start_presence(
     cluster: &Arc<dyn ClusterPort>,
-    (dispatchers, hubs, encoder): (&EventDispatchers, &Hubs, &Arc<dyn FrameEncoder>),
+    dispatchers: &EventDispatchers,
+    hubs: &Hubs,
+    encoder: &Arc<dyn FrameEncoder>,
     connected_users: &ConnectedUsers,
     options: &ActorOptions,
 ) -> io::Result<PresenceHandle> {

@@ -18,8 +18,8 @@
 //! 5. On each node with listeners, the [`feed::dispatcher`] encodes the event once and sends it to the hubs.
 //! 6. Each [`session::hub`] puts the bytes into the [`session::outbound`] queues of its sessions, and writes them.
 //!
-//! Hubs are actors of actix. Routers, room actors, dispatchers and the supervisor are actors of ractor. A loop of tokio,
-//! such as the shedder, is called a task.
+//! Hubs and the registry and entries of presence are actors of actix. Routers, room actors, dispatchers and the supervisor
+//! are actors of ractor. A loop of tokio, such as the shedder, is called a task.
 //!
 //! Each folder imports only from those after it:
 //!

@@ -50,7 +50,7 @@ use crate::peers::service::{PeerService, ServiceId};
 use crate::placement::controller::Shortfalls;
 use crate::placement::drain::drain;
 use crate::reads::reader::ShardReader;
-use crate::replication::batcher::OnAnswer;
+use crate::replication::batcher::OnResponse;
 use crate::replication::checkpoint;
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::identity::Beginning;
@@ -243,7 +243,7 @@ impl Cluster {
     /// Enqueues a command for a shard that this node leads. The order of calls is the order in the shard's
     /// log. Never waits. `then` gets the answer; at once if the command was not enqueued: `NotLeader`,
     /// `Overloaded`, `Unavailable`.
-    pub fn submit(&self, shard: ShardId, op: Op, then: OnAnswer) {
+    pub fn submit(&self, shard: ShardId, op: Op, then: OnResponse) {
         self.parts.router.submit(shard, op, then);
     }
 

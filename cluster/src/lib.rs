@@ -81,7 +81,7 @@ pub use reads::reader::{
     OpenLiveEntry, RecipientSettings, ReportPosition, ShardReader, SharedRooms, SiblingReaders,
     WebhookPosition,
 };
-pub use replication::batcher::{CommandAnswer, OnAnswer};
+pub use replication::batcher::{CommandResponse, OnResponse};
 pub use replication::command_wait::while_committing;
 pub use replication::identity::Beginning;
 pub use replication::known_leader::Leader;

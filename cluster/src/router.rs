@@ -24,7 +24,7 @@ use crate::error::ClusterError;
 use crate::peers::Peers;
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::peers::wanted_topics::WantedTopics;
-use crate::replication::batcher::{CommandAnswer, OnAnswer};
+use crate::replication::batcher::{CommandResponse, OnResponse};
 use crate::replication::command_wait::while_committing;
 use crate::replication::full_disk::grows_data;
 use crate::replication::group_handle::GroupHandle;
@@ -103,7 +103,7 @@ impl ClusterRouter {
     }
 
     /// Enqueues a command for a shard that this node leads.
-    pub(crate) fn submit(&self, shard: ShardId, op: Op, then: OnAnswer) {
+    pub(crate) fn submit(&self, shard: ShardId, op: Op, then: OnResponse) {
         if grows_data(&op)
             && let Err(full) = self.check_space(shard)
         {
@@ -135,7 +135,7 @@ impl ClusterRouter {
     pub(crate) async fn answered(
         &self,
         group: u16,
-        answer: oneshot::Receiver<CommandAnswer>,
+        answer: oneshot::Receiver<CommandResponse>,
     ) -> Result<Outcome, ClusterError> {
         let limit_ms = self.groups.options().command_timeout_ms;
         let answer = while_committing(Instant::now(), limit_ms, || self.is_committing(group), answer).await?;

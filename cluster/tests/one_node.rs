@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use madang_cluster::{Cluster, ClusterOptions, CommandAnswer, EventPage, Leader, LogPage};
+use madang_cluster::{Cluster, ClusterOptions, CommandResponse, EventPage, Leader, LogPage};
 use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, RoomKind};
@@ -134,7 +134,7 @@ async fn a_restart_without_a_checkpoint_replays_to_the_same_rows() {
 }
 
 /// Submits a command at once; the answer comes later.
-fn submitted(cluster: &Cluster, shard: ShardId, op: Op) -> oneshot::Receiver<CommandAnswer> {
+fn submitted(cluster: &Cluster, shard: ShardId, op: Op) -> oneshot::Receiver<CommandResponse> {
     let (answer, answered) = oneshot::channel();
     cluster.submit(shard, op, Box::new(|outcome| answer.send(outcome).unwrap()));
     answered

@@ -13,8 +13,8 @@ use madang_actors::runtime::cluster_port::{
 };
 use madang_actors::session::views::{RoomView, RoomViewer, Unreadable};
 use madang_cluster::{
-    ClusterError, CommandAnswer, EventPage, FeedTopic, KnownShards, Leader, LogEnd, LogEnds, LogPage,
-    OnAnswer, PeerService, ServiceId,
+    ClusterError, CommandResponse, EventPage, FeedTopic, KnownShards, Leader, LogEnd, LogEnds, LogPage,
+    OnResponse, PeerService, ServiceId,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{ArchiveMark, Features, MemberState, PresenceRow, RoomKind, Until, UserRoomRow};
@@ -83,11 +83,11 @@ impl BenchCluster {
 }
 
 impl Proposer for BenchCluster {
-    fn submit(&self, _: ShardId, _: Op, then: OnAnswer) {
+    fn submit(&self, _: ShardId, _: Op, then: OnResponse) {
         then(Ok(Ok(Reply::Done { outbox: Vec::new() })));
     }
 
-    fn propose(&self, _: ShardId, _: Op) -> BoxFuture<'_, CommandAnswer> {
+    fn propose(&self, _: ShardId, _: Op) -> BoxFuture<'_, CommandResponse> {
         Box::pin(ready(Ok(Ok(Reply::Done { outbox: Vec::new() }))))
     }
 }

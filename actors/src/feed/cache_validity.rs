@@ -48,7 +48,7 @@ struct FeedEpoch {
 #[derive(Clone)]
 pub struct CacheValidity {
     leases: SessionLeases,
-    topics: Arc<OnceLock<Mutex<FollowedTopics>>>,
+    topics: Arc<OnceLock<Mutex<TrackedTopics>>>,
 }
 
 /// What there is of a room's newest page.
@@ -71,13 +71,13 @@ pub struct EventsLoad {
 /// A request by which a user may get ahead of the feed. The user gets no cached page of the room until this is dropped, and
 /// the feed is confirmed after that.
 #[derive(Default)]
-#[must_use = "the request counts as answered when this is dropped"]
-pub struct CommandGuard(Option<AnsweredAt>);
+#[must_use = "the request counts as completed when this is dropped"]
+pub struct CommandGuard(Option<CompletedAt>);
 
-type AnsweredAt = Arc<OnceLock<Instant>>;
+type CompletedAt = Arc<OnceLock<Instant>>;
 
 /// Bounded by the listeners of this node, and the events by their limit.
-struct FollowedTopics {
+struct TrackedTopics {
     /// The last number that a stamp or a load was given.
     counter: u64,
     skips: BTreeMap<ShardId, u64>,
@@ -87,17 +87,23 @@ struct FollowedTopics {
     deferred: BTreeSet<RoomId>,
     /// The number of each room's last change.
     rooms: BTreeMap<RoomId, u64>,
-    users: BTreeMap<UserId, FollowedUser>,
+    users: BTreeMap<UserId, TrackedUser>,
     events: CachedRooms,
     fault: FaultSwitch,
 }
 
 #[derive(Default)]
-struct FollowedUser {
+struct TrackedUser {
     connections: usize,
     changed: u64,
-    /// The recent [`CommandGuard`]s, oldest first. One without a room is for all rooms.
-    commands: VecDeque<(Option<RoomId>, AnsweredAt)>,
+    /// The recent [`CommandGuard`]s, oldest first.
+    commands: VecDeque<UserCommand>,
+}
+
+struct UserCommand {
+    /// `None`: it is about all rooms.
+    room: Option<RoomId>,
+    completed: CompletedAt,
 }
 
 impl CacheValidity {
@@ -110,7 +116,7 @@ impl CacheValidity {
         self.topics.get_or_init(|| {
             let (skips, behind, deferred, rooms, users) = Default::default();
             let events = CachedRooms::new(bytes_max);
-            Mutex::new(FollowedTopics { counter: 0, skips, behind, deferred, rooms, users, events, fault })
+            Mutex::new(TrackedTopics { counter: 0, skips, behind, deferred, rooms, users, events, fault })
         });
     }
 
@@ -142,17 +148,17 @@ impl CacheValidity {
     /// Notes a request of a user about one room, or about all.
     pub fn note_command(&self, user: &UserId, room: Option<RoomId>) -> CommandGuard {
         let Some(mut topics) = self.lock() else { return CommandGuard(None) };
-        let Some(FollowedUser { commands, .. }) = topics.users.get_mut(user) else {
+        let Some(TrackedUser { commands, .. }) = topics.users.get_mut(user) else {
             return CommandGuard(None);
         };
         // Any lease that still holds has begun after these.
-        let is_old = |answered: &AnsweredAt| answered.get().is_some_and(|at| at.elapsed() > SESSION_LEASE);
-        while commands.front().is_some_and(|(_, answered)| is_old(answered)) {
+        let is_old = |at: &Instant| at.elapsed() > SESSION_LEASE;
+        while commands.front().is_some_and(|command| command.completed.get().is_some_and(is_old)) {
             commands.pop_front();
         }
-        let answered = AnsweredAt::default();
-        commands.push_back((room, Arc::clone(&answered)));
-        CommandGuard(Some(answered))
+        let completed = CompletedAt::default();
+        commands.push_back(UserCommand { room, completed: Arc::clone(&completed) });
+        CommandGuard(Some(completed))
     }
 
     /// The memory of the cached events.
@@ -181,7 +187,7 @@ impl CacheValidity {
     pub(crate) fn add_user(&self, user: &UserId) {
         if let Some(mut topics) = self.lock() {
             let changed = topics.next_number();
-            let new = || FollowedUser { changed, ..FollowedUser::default() };
+            let new = || TrackedUser { changed, ..TrackedUser::default() };
             topics.users.entry(user.clone()).or_insert_with(new).connections += 1;
         }
     }
@@ -268,8 +274,9 @@ impl CacheValidity {
             topics.events.begin_load(room, feed, number);
             return Some(NewestPage::ToLoad(EventsLoad { validity: self.clone(), room, number }));
         }
-        let is_ahead = topics.users.get(user)?.commands.iter().any(|(about, answered)| {
-            about.is_none_or(|about| about == room) && answered.get().is_none_or(|at| *at >= complete_at)
+        let is_ahead = topics.users.get(user)?.commands.iter().any(|command| {
+            command.room.is_none_or(|about| about == room)
+                && command.completed.get().is_none_or(|at| *at >= complete_at)
         });
         let events = topics.events.loaded(&room)?;
         if is_ahead {
@@ -285,7 +292,7 @@ impl CacheValidity {
     /// The epoch of a shard's feed, and the time before which all its events were taken; `None`: it has no lease.
     fn feed(
         &self,
-        topics: &FollowedTopics,
+        topics: &TrackedTopics,
         shard_in: impl FnOnce(SlotMap) -> ShardId,
     ) -> Option<(FeedEpoch, Instant)> {
         let slots = self.leases.slots();
@@ -298,12 +305,12 @@ impl CacheValidity {
         Some((FeedEpoch { shards: slots.shards(), skips }, end.checked_sub(SESSION_LEASE)?))
     }
 
-    fn lock(&self) -> Option<MutexGuard<'_, FollowedTopics>> {
+    fn lock(&self) -> Option<MutexGuard<'_, TrackedTopics>> {
         self.topics.get().map(Mutex::lock)
     }
 }
 
-impl FollowedTopics {
+impl TrackedTopics {
     fn next_number(&mut self) -> u64 {
         self.counter += 1;
         self.counter
@@ -338,8 +345,8 @@ impl Drop for EventsLoad {
 
 impl Drop for CommandGuard {
     fn drop(&mut self) {
-        if let Some(answered) = &self.0 {
-            answered.get_or_init(Instant::now);
+        if let Some(completed) = &self.0 {
+            completed.get_or_init(Instant::now);
         }
     }
 }

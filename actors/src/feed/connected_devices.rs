@@ -37,7 +37,7 @@ impl Devices {
         self.connected_users.sessions_of(user)
     }
 
-    /// The sessions of a user that are connected now. A node that does not answer counts as having none.
+    /// The sessions of a user that are connected now. A node that does not respond counts as having none.
     pub async fn connected(&self, user: &UserId) -> BTreeSet<SessionId> {
         let nodes = self.cluster.client_nodes();
         let asked = nodes.into_iter().map(|node| {
@@ -55,7 +55,7 @@ impl Devices {
     }
 }
 
-/// Answers other nodes with the devices of this node. Shape: the request is the user's id, the response a
+/// Responds to other nodes with the devices of this node. Shape: the request is the user's id, the response a
 /// MessagePack array of session ids.
 struct DevicesForPeers(ConnectedUsers);
 

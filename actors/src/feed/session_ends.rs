@@ -34,7 +34,7 @@ pub struct SessionEnds {
 }
 
 impl SessionEnds {
-    /// Begins to answer the other nodes.
+    /// Begins to serve the other nodes.
     pub(crate) fn serve(
         cluster: &Arc<dyn ClusterPort>,
         hubs: &Hubs,
@@ -59,7 +59,7 @@ impl SessionEnds {
     }
 
     /// Sessions of this user have just ended. Returns when no node that can be reached believes in them any more.
-    pub async fn tell_all_nodes(&self, user: &UserId) {
+    pub async fn close_on_all_nodes(&self, user: &UserId) {
         let nodes = self.cluster.client_nodes();
         let payload = Bytes::copy_from_slice(user.as_str().as_bytes());
         let asked = nodes
@@ -146,7 +146,7 @@ mod tests {
     use crate::tests::test_node::{TestNode, options, run};
 
     #[test]
-    fn a_node_that_is_told_of_an_ended_server_key_closes_it_as_revoked_however_many_are_left() {
+    fn a_node_that_is_notified_of_an_ended_server_key_closes_it_as_revoked_however_many_are_left() {
         run(async {
             let (node, cluster) = TestNode::fake(options()).await;
             let (server, key) = (UserId::of_server(), SessionId([8; 16]));

@@ -143,8 +143,9 @@ impl Announcer {
         let mut queries = BTreeSet::new();
         for change in listed.iter().flatten() {
             queries.extend(change.rooms.iter().map(|room| core.query_of(room)));
-            let users = change.users.iter().filter(|_| !change.kind.is_for_tableless());
-            queries.extend(users.cloned().map(ListenerQuery::Contact));
+            if !change.kind.is_for_tableless() {
+                queries.extend(change.users.iter().cloned().map(ListenerQuery::Contact));
+            }
             queries.extend(change.except.iter().cloned().map(ListenerQuery::Bots));
         }
         let found = core.find_listeners(queries).await;
@@ -243,8 +244,8 @@ fn send(core: &PresenceCore, change: &ObservedChange, found: &ListenerResponses)
             FeedTopic::User(user) => (slots.of_user(user), ListenerQuery::Contact(user.clone())),
         };
         let mut nodes = holders.entry(shard).or_insert_with(|| core.cluster.holders(shard)).clone();
-        if let Some(ListenerResponse::Nodes(named)) =
-            found.get(&query).filter(|_| !change.kind.is_for_tableless())
+        if !change.kind.is_for_tableless()
+            && let Some(ListenerResponse::Nodes(named)) = found.get(&query)
         {
             nodes.retain(|node| !named.contains(node));
             nodes.extend(named);

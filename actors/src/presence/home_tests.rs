@@ -100,19 +100,19 @@ fn the_word_of_a_node_holds_for_its_lease_and_a_link_in_time_renews_it() {
     assert_eq!(home.seen(&user("jun")), HomeView::Here(Attention::Active));
     assert_eq!(home.lease_over(lease), LeaseEnd::Void(vec![user("jun")]));
     assert_eq!(home.seen(&user("jun")), HomeView::Nowhere);
-    let again = home.receive_from(ONE).expect("a node that is not linked is heard on a lease");
+    let again = home.receive_from(ONE).expect("a node that is not linked counts on a lease");
     send_report(&mut home, ONE, "jun", ACTIVE);
     assert_eq!(home.lease_over(again), LeaseEnd::Void(vec![user("jun")]));
 }
 
 #[test]
-fn a_new_home_believes_the_old_one_until_all_have_told_and_the_time_is_up() {
+fn a_new_home_believes_the_old_one_until_all_have_reported_and_the_time_is_up() {
     let (mut home, before) =
         PresenceHome::begin(7, vec![(user("jun"), Attention::Active), (user("minji"), Attention::Away)]);
     home.linked(&linked(&[1, 2]));
     list(&mut home, SightingSource::Here, &[]);
     list(&mut home, ONE, &[("jun", ACTIVE)]);
-    assert_eq!(home.lease_over(before), LeaseEnd::NotYet, "the second node has not told yet");
+    assert_eq!(home.lease_over(before), LeaseEnd::NotYet, "the second node has not reported yet");
     assert!(!home.is_settled());
     assert_eq!(home.seen(&user("minji")), HomeView::Here(Attention::Away));
     let lost = home.linked(&linked(&[1])).remove(0);

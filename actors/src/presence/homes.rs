@@ -185,10 +185,10 @@ impl PresenceShared {
         match news {
             PresenceUpdate::Home(id, epoch) => self.receive_claim(from, id, epoch).into_iter().collect(),
             PresenceUpdate::Published(id, epoch, states) => {
-                self.receive_published(id, (AcceptedHome::There(from, epoch), AnnouncedBy::Table), states)
+                self.receive_published(id, AcceptedHome::There(from, epoch), AnnouncedBy::Table, states)
             }
             PresenceUpdate::Announced(id, epoch, states) => {
-                self.receive_published(id, (AcceptedHome::There(from, epoch), AnnouncedBy::Home), states)
+                self.receive_published(id, AcceptedHome::There(from, epoch), AnnouncedBy::Home, states)
             }
             PresenceUpdate::Known(id, epoch) => {
                 self.publish(id, AnnouncedBy::Table, |table| table.known(AcceptedHome::There(from, epoch)))
@@ -271,7 +271,8 @@ impl PresenceShared {
     fn receive_published(
         &self,
         id: ShardId,
-        (by, announced_by): (AcceptedHome, AnnouncedBy),
+        by: AcceptedHome,
+        announced_by: AnnouncedBy,
         states: Vec<(UserId, VisiblePresence)>,
     ) -> Vec<Refused> {
         let slots = self.core.slots();

@@ -137,7 +137,9 @@ impl PresenceCore {
         };
         // Any other node passes an announcement on to those who pull from it.
         let mut nodes = self.cluster.watchers_of(&topic);
-        nodes.retain(|_| self.leader_of(shard) == Leader::Here);
+        if !nodes.is_empty() && self.leader_of(shard) != Leader::Here {
+            nodes.clear();
+        }
         ListenerResponse::Nodes(nodes)
     }
 

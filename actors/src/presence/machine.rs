@@ -14,13 +14,13 @@ pub(super) enum PresenceEffect {
 /// One user's entry.
 #[derive(Debug)]
 pub(super) struct PresenceMachine {
-    place: UserPlace,
+    connection: UserConnection,
     absences: u64,
     last_active_ms: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum UserPlace {
+enum UserConnection {
     Gone,
     Here(Attention),
     /// Without a connection for a moment. The number distinguishes this absence from earlier ones.
@@ -48,12 +48,12 @@ pub(crate) enum AbsenceKind {
 impl PresenceMachine {
     /// Starts from what an earlier entry or another home announced last.
     pub(super) fn new(announced: Availability, last_active_ms: Option<u64>) -> Self {
-        let place = match announced {
-            Availability::Offline => UserPlace::Gone,
-            Availability::Idle => UserPlace::Here(Attention::Away),
-            Availability::Online => UserPlace::Here(Attention::Active),
+        let connection = match announced {
+            Availability::Offline => UserConnection::Gone,
+            Availability::Idle => UserConnection::Here(Attention::Away),
+            Availability::Online => UserConnection::Here(Attention::Active),
         };
-        Self { place, absences: 0, last_active_ms }
+        Self { connection, absences: 0, last_active_ms }
     }
 
     /// Compares the user's connections with the current state. Repeats do nothing. `active_until_ms` is the user's last
@@ -64,47 +64,47 @@ impl PresenceMachine {
         absence: AbsenceKind,
         active_until_ms: u64,
     ) -> Option<PresenceEffect> {
-        match (self.place, seen) {
-            (UserPlace::Here(was) | UserPlace::Absent(was, _), HomeView::Here(is)) if was == is => {
-                self.place = UserPlace::Here(is);
+        match (self.connection, seen) {
+            (UserConnection::Here(was) | UserConnection::Absent(was, _), HomeView::Here(is)) if was == is => {
+                self.connection = UserConnection::Here(is);
                 None
             }
             (_, HomeView::Here(is)) => {
                 self.leave_off(active_until_ms);
-                self.place = UserPlace::Here(is);
+                self.connection = UserConnection::Here(is);
                 Some(PresenceEffect::Announce)
             }
-            (UserPlace::Here(_) | UserPlace::Absent(..), HomeView::Nowhere)
+            (UserConnection::Here(_) | UserConnection::Absent(..), HomeView::Nowhere)
                 if absence == AbsenceKind::Over =>
             {
                 self.leave_off(active_until_ms);
-                self.place = UserPlace::Gone;
+                self.connection = UserConnection::Gone;
                 Some(PresenceEffect::Announce)
             }
-            (UserPlace::Here(was), HomeView::Nowhere) => {
+            (UserConnection::Here(was), HomeView::Nowhere) => {
                 self.leave_off(active_until_ms);
                 self.absences += 1;
-                self.place = UserPlace::Absent(was, self.absences);
+                self.connection = UserConnection::Absent(was, self.absences);
                 Some(PresenceEffect::Wait(self.absences))
             }
-            (UserPlace::Gone | UserPlace::Absent(..), HomeView::Nowhere) => None,
+            (UserConnection::Gone | UserConnection::Absent(..), HomeView::Nowhere) => None,
         }
     }
 
     /// The grace period of an absence is over.
     pub(super) fn grace_over(&mut self, absence: u64) -> Option<PresenceEffect> {
-        if !matches!(self.place, UserPlace::Absent(_, number) if number == absence) {
+        if !matches!(self.connection, UserConnection::Absent(_, number) if number == absence) {
             return None;
         }
-        self.place = UserPlace::Gone;
+        self.connection = UserConnection::Gone;
         Some(PresenceEffect::Announce)
     }
 
     /// The state that others may see.
     pub(super) fn state(&self) -> Availability {
-        match self.place {
-            UserPlace::Gone => Availability::Offline,
-            UserPlace::Here(attention) | UserPlace::Absent(attention, _) => attention.into(),
+        match self.connection {
+            UserConnection::Gone => Availability::Offline,
+            UserConnection::Here(attention) | UserConnection::Absent(attention, _) => attention.into(),
         }
     }
 
@@ -115,12 +115,12 @@ impl PresenceMachine {
 
     /// Whether everything is announced and no absence is pending.
     pub(super) fn is_at_rest(&self) -> bool {
-        !matches!(self.place, UserPlace::Absent(..))
+        !matches!(self.connection, UserConnection::Absent(..))
     }
 
     /// Records the end of an active period.
     fn leave_off(&mut self, active_until_ms: u64) {
-        if self.place == UserPlace::Here(Attention::Active) {
+        if self.connection == UserConnection::Here(Attention::Active) {
             self.last_active_ms = Some(active_until_ms);
         }
     }

@@ -11,7 +11,7 @@ fn is_gone(entry: &PresenceMachine) -> bool {
 }
 
 #[test]
-fn who_comes_looks_away_and_goes_is_told_of_each_time() {
+fn who_comes_looks_away_and_goes_is_announced_each_time() {
     let mut entry = PresenceMachine::new(Availability::Offline, None);
     assert_eq!(entry.check(ACTIVE, AbsenceKind::Fresh, 10), Some(PresenceEffect::Announce));
     assert_eq!(entry.check(ACTIVE, AbsenceKind::Fresh, 11), None);

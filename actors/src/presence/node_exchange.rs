@@ -14,7 +14,9 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};
 
 use super::observed::ObservedChange;
-use super::outgoing_updates::{NextUpdate, OutgoingUpdates, PresenceChange, Topic, USERS_AT_ONCE};
+use super::outgoing_updates::{
+    NextUpdate, OutgoingUpdates, PresenceChange, Topic, TopicChanges, USERS_AT_ONCE,
+};
 use super::shared_state::PresenceCore;
 use super::wire::{PresenceReply, PresenceUpdate, Refused};
 use crate::runtime::wire;
@@ -209,10 +211,13 @@ async fn take(
                     Refused::NoHomeHere(shard, epoch) => outgoing.no_home_there(shard, epoch),
                 }
             }
-            (!refused.is_empty()).then(|| Instant::now() + RETRY)
+            if refused.is_empty() {
+                return None;
+            }
+            Some(Instant::now() + RETRY)
         }
         Err(error) => {
-            tracing::debug!(node, %error, "a node was not told who is here");
+            tracing::debug!(node, %error, "presence updates did not reach a node");
             pending.outgoing.lock().failed();
             tokio::time::sleep(RETRY).await;
             None
@@ -281,8 +286,8 @@ fn in_table(core: &PresenceCore, shard: ShardId) -> Vec<PresenceChange> {
 }
 
 /// The messages with single changes, as opposed to whole lists.
-fn changed(core: &PresenceCore, changes: Vec<(Topic, u64, Vec<PresenceChange>)>) -> Vec<PresenceUpdate> {
-    let update = |(topic, epoch, changes)| match part(core, topic, epoch, changes) {
+fn changed(core: &PresenceCore, changes: Vec<TopicChanges>) -> Vec<PresenceUpdate> {
+    let update = |TopicChanges { topic, epoch, changes }| match part(core, topic, epoch, changes) {
         PresenceUpdate::Published(shard, epoch, states) => PresenceUpdate::Announced(shard, epoch, states),
         other => other,
     };

@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn a_newer_change_replaces_an_older_one_only_for_those_whom_it_tells() {
+    fn a_newer_change_replaces_an_older_one_only_for_those_whom_it_notifies() {
         let mut queue = ObservedQueue::default();
         let block = ObservedChange { users: vec![user("jun")], ..change("minji", Offline, &[]) };
         queue.push(change("minji", Online, &[1, 2]));

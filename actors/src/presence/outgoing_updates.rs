@@ -35,11 +35,19 @@ pub(super) enum NextUpdate {
     /// Send that the home is settled.
     Settled(Topic, u64),
     /// Send these users' changes.
-    Changed(Vec<(Topic, u64, Vec<PresenceChange>)>),
+    Changed(Vec<TopicChanges>),
     /// Send which tables this node lacks.
     MissingTables,
     /// Send these changes, for the node's listeners.
     Observed(Vec<ObservedChange>),
+}
+
+/// The changed users of one topic, for the home of this epoch.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct TopicChanges {
+    pub(super) topic: Topic,
+    pub(super) epoch: u64,
+    pub(super) changes: Vec<PresenceChange>,
 }
 
 /// A user with a change, and what is sent of it. Connections are looked up when the message is made.
@@ -55,7 +63,7 @@ pub(super) struct OutgoingUpdates {
     observed: ObservedQueue,
     /// The observed changes of the last message, which may not have arrived.
     observed_sent: Vec<ObservedChange>,
-    /// Observed changes and topics take turns, so that neither waits for the other to end.
+    /// Observed changes and topics alternate, so that neither waits for the other to end.
     is_observed_first: bool,
 }
 
@@ -94,7 +102,7 @@ enum SettleState {
 }
 
 impl OutgoingUpdates {
-    /// The updates for a gateway, which gets no updates.
+    /// The pending updates for a gateway, which has no tables.
     pub(super) fn for_gateway() -> Self {
         Self { tables: PeerTables::Nothing, ..Self::default() }
     }
@@ -211,18 +219,21 @@ impl OutgoingUpdates {
 
     fn next_observed(&mut self) -> Option<NextUpdate> {
         self.observed_sent = self.observed.take();
-        (!self.observed_sent.is_empty()).then(|| NextUpdate::Observed(self.observed_sent.clone()))
+        if self.observed_sent.is_empty() {
+            return None;
+        }
+        Some(NextUpdate::Observed(self.observed_sent.clone()))
     }
 
     /// Takes as many changes of the topics as fit into one message.
-    pub(super) fn take_changed(&mut self) -> Vec<(Topic, u64, Vec<PresenceChange>)> {
+    pub(super) fn take_changed(&mut self) -> Vec<TopicChanges> {
         let mut changed = Vec::new();
         let mut left = USERS_AT_ONCE;
         for (topic, state) in self.topics.iter_mut().filter(|(_, state)| !state.changed.is_empty()) {
             let changes: Vec<_> = std::iter::from_fn(|| state.changed.pop_first()).take(left).collect();
             left -= changes.len();
             if !changes.is_empty() {
-                changed.push((*topic, state.epoch, changes));
+                changed.push(TopicChanges { topic: *topic, epoch: state.epoch, changes });
             }
         }
         changed
@@ -311,7 +322,7 @@ mod tests {
     fn first_comes_the_list_then_what_changed_since_and_once_that_it_is_whole() {
         let (jun, mut outgoing) = (user("jun"), OutgoingUpdates::default());
         outgoing.changed(HERE, &jun, None);
-        assert_eq!(outgoing.next(), None, "nobody wants to hear it yet");
+        assert_eq!(outgoing.next(), None, "nobody wants it yet");
         outgoing.begin(PUBLISHED, 7);
         outgoing.changed(PUBLISHED, &jun, None);
         assert_eq!(outgoing.next(), Some(NextUpdate::List(PUBLISHED, 7)));
@@ -319,14 +330,21 @@ mod tests {
         outgoing.changed(PUBLISHED, &jun, None);
         outgoing.changed(PUBLISHED, &jun, None);
         outgoing.settle(PUBLISHED);
-        assert_eq!(outgoing.next(), Some(NextUpdate::Changed(vec![(PUBLISHED, 7, vec![(jun, None)])])));
+        assert_eq!(
+            outgoing.next(),
+            Some(NextUpdate::Changed(vec![TopicChanges {
+                topic: PUBLISHED,
+                epoch: 7,
+                changes: vec![(jun, None)]
+            }]))
+        );
         assert_eq!(outgoing.next(), Some(NextUpdate::Settled(PUBLISHED, 7)));
         outgoing.settle(PUBLISHED);
         assert_eq!(outgoing.next(), None);
     }
 
     #[test]
-    fn what_may_not_have_arrived_is_told_anew() {
+    fn what_may_not_have_arrived_is_sent_anew() {
         let mut outgoing = OutgoingUpdates::default();
         outgoing.begin(PUBLISHED, 7);
         outgoing.settle(PUBLISHED);
@@ -350,9 +368,9 @@ mod tests {
             .for_each(|number| outgoing.changed(HERE, &user(&format!("user{number}")), None));
         (0..3).for_each(|number| outgoing.changed(PUBLISHED, &user(&format!("user{number}")), None));
         let Some(NextUpdate::Changed(first)) = outgoing.next() else { panic!() };
-        assert_eq!(first.iter().map(|(_, _, users)| users.len()).collect::<Vec<_>>(), [USERS_AT_ONCE - 1, 1]);
+        assert_eq!(first.iter().map(|topic| topic.changes.len()).collect::<Vec<_>>(), [USERS_AT_ONCE - 1, 1]);
         let Some(NextUpdate::Changed(second)) = outgoing.next() else { panic!() };
-        assert_eq!(second.iter().map(|(_, _, users)| users.len()).collect::<Vec<_>>(), [2]);
+        assert_eq!(second.iter().map(|topic| topic.changes.len()).collect::<Vec<_>>(), [2]);
         (0..=CHANGES_MAX).for_each(|number| outgoing.changed(HERE, &user(&format!("user{number}")), None));
         assert_eq!(outgoing.next(), Some(NextUpdate::List(HERE, 1)));
         outgoing.end(HERE);
@@ -361,7 +379,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_node_does_not_want_to_hear_waits_and_keeps_nothing_else_waiting() {
+    fn what_the_node_does_not_want_to_receive_waits_and_keeps_nothing_else_waiting() {
         let mut outgoing = OutgoingUpdates::default();
         outgoing.begin(PUBLISHED, 7);
         outgoing.next();
@@ -411,7 +429,7 @@ mod tests {
     }
 
     #[test]
-    fn a_home_that_is_no_more_is_told_nothing_more_but_its_successor_is() {
+    fn a_home_that_is_no_more_is_sent_nothing_more_but_its_successor_is() {
         let mut outgoing = OutgoingUpdates::default();
         outgoing.begin(HERE, 7);
         outgoing.begin(HERE, 8);

@@ -52,9 +52,9 @@ fn core(node: &Node) -> &PresenceCore {
 }
 
 /// Waits until these lines have arrived and no others, apart from repeats.
-async fn hears(listener: &mut Listener, expected: &[&str]) {
+async fn expect_lines(listener: &mut Listener, expected: &[&str]) {
     let mut lines = || {
-        let mut lines: Vec<String> = listener.heard().lines().map(str::to_owned).collect();
+        let mut lines: Vec<String> = listener.received().lines().map(str::to_owned).collect();
         lines.dedup();
         lines
     };
@@ -86,12 +86,12 @@ fn a_gateway_gets_only_what_its_listeners_see_and_reads_from_the_home() {
         let (watching, other) = (node(GATEWAY, &[&home]).await, node(GATEWAY + 1, &[&home]).await);
         let mut jun = watch(&watching.0, &watching.1, &minji);
         other.0.actors.presence().opened(&minji, PHONE);
-        hears(&mut jun, &["minji online"]).await;
+        expect_lines(&mut jun, &["minji online"]).await;
         assert_eq!(read(&watching, &minji).await, Some(Availability::Online));
         assert_eq!(read(&watching, &user("haneul")).await, None);
         assert_eq!(state(&watching.0, &minji), Availability::Offline, "it stores nobody");
         other.0.actors.presence().closed(&minji, PHONE);
-        hears(&mut jun, &["minji online", "minji offline"]).await;
+        expect_lines(&mut jun, &["minji online", "minji offline"]).await;
         assert!(!sent(&home, &watching).iter().any(|it| matches!(it, PresenceUpdate::Published(..))));
         let names_users =
             |it: &PresenceUpdate| matches!(it, PresenceUpdate::Published(..) | PresenceUpdate::Observed(_));
@@ -101,7 +101,7 @@ fn a_gateway_gets_only_what_its_listeners_see_and_reads_from_the_home() {
 }
 
 #[test]
-fn a_gateway_tells_contacts_and_hides_a_user_from_one_who_is_blocked() {
+fn a_gateway_notifies_contacts_and_hides_a_user_from_one_who_is_blocked() {
     run(async {
         let (home, minji, haneul) = (node(1, &[]).await, user("minji"), user("haneul"));
         let gateway = node(GATEWAY, &[&home]).await;
@@ -120,17 +120,17 @@ fn a_gateway_tells_contacts_and_hides_a_user_from_one_who_is_blocked() {
         set_blocked(Vec::new());
         gateway.0.actors.presence().opened(&user("jun"), SessionId([9; 16]));
         home.0.actors.presence().opened(&minji, PHONE);
-        hears(&mut contact, &["minji online"]).await;
-        hears(&mut jun, &["minji online"]).await;
+        expect_lines(&mut contact, &["minji online"]).await;
+        expect_lines(&mut jun, &["minji online"]).await;
         set_blocked(vec![user("jun")]);
         home.0.actors.presence().block_changed(&minji, &user("jun"));
-        hears(&mut jun, &["minji online", "minji offline"]).await;
+        expect_lines(&mut jun, &["minji online", "minji offline"]).await;
         home.0.actors.presence().attend(&minji, PHONE, Attention::Away);
-        hears(&mut contact, &["minji online", "minji idle"]).await;
-        hears(&mut jun, &["minji online", "minji offline"]).await;
+        expect_lines(&mut contact, &["minji online", "minji idle"]).await;
+        expect_lines(&mut jun, &["minji online", "minji offline"]).await;
         set_blocked(Vec::new());
         home.0.actors.presence().block_changed(&minji, &user("jun"));
-        hears(&mut jun, &["minji online", "minji offline", "minji idle"]).await;
+        expect_lines(&mut jun, &["minji online", "minji offline", "minji idle"]).await;
         stop([home, gateway]).await;
     });
 }
@@ -151,7 +151,7 @@ fn a_node_behind_gateways_looks_for_listeners_only_while_it_has_connections() {
         let mut jun = watch(&holder.0, &holder.1, &minji);
         holder.0.actors.presence().opened(&user("jun"), SessionId([9; 16]));
         gateway.0.actors.presence().attend(&minji, PHONE, Attention::Away);
-        wait_until("jun is told", LIMIT, || jun.heard().contains("minji idle")).await;
+        wait_until("jun is notified", LIMIT, || jun.received().contains("minji idle")).await;
         stop([home, holder, gateway]).await;
     });
 }
@@ -166,9 +166,9 @@ fn a_change_during_a_short_cut_is_repeated() {
         wait_until("the home knows of the cut", LIMIT, || !core(&home).exchange.has_tableless_peer()).await;
         let mut at_home = watch(&home.0, &home.1, &minji);
         home.0.actors.presence().opened(&minji, PHONE);
-        hears(&mut at_home, &["minji online"]).await;
+        expect_lines(&mut at_home, &["minji online"]).await;
         home.1.link(&gateway.1);
-        hears(&mut jun, &["minji online"]).await;
+        expect_lines(&mut jun, &["minji online"]).await;
         stop([home, gateway]).await;
     });
 }
@@ -184,7 +184,7 @@ fn a_holder_passes_changes_on_and_serves_reads_while_the_home_is_out_of_reach() 
         let mut jun = watch(&gateway.0, &gateway.1, &minji);
         home.1.unlink(&gateway.1);
         other.0.actors.presence().opened(&minji, PHONE);
-        hears(&mut jun, &["minji online"]).await;
+        expect_lines(&mut jun, &["minji online"]).await;
         ask_until("it is read", LIMIT, async || read(&gateway, &minji).await == Some(Availability::Online))
             .await;
         stop([home, holder, gateway, other]).await;
@@ -201,20 +201,20 @@ fn with_only_watched_a_table_comes_and_goes_with_the_vote() {
         wait_until("the home knows it", LIMIT, || core(&home).exchange.has_tableless_peer()).await;
         let mut jun = watch(&second.0, &second.1, &minji);
         home.0.actors.presence().opened(&minji, PHONE);
-        hears(&mut jun, &["minji online"]).await;
+        expect_lines(&mut jun, &["minji online"]).await;
         assert!(!sent(&home, &second).iter().any(|it| matches!(it, PresenceUpdate::Published(..))));
         assert_eq!(read(&second, &minji).await, Some(Availability::Online));
 
         second.1.is_voter.store(true, Ordering::Relaxed);
         wait_until("it has the table", LIMIT, || state(&second.0, &minji) == Availability::Online).await;
         home.0.actors.presence().attend(&minji, PHONE, Attention::Away);
-        hears(&mut jun, &["minji online", "minji idle"]).await;
+        expect_lines(&mut jun, &["minji online", "minji idle"]).await;
 
         second.1.is_voter.store(false, Ordering::Relaxed);
         core(&second).review_tables();
         assert_eq!(state(&second.0, &minji), Availability::Offline, "it stores nobody");
         home.0.actors.presence().closed(&minji, PHONE);
-        hears(&mut jun, &["minji online", "minji idle", "minji offline"]).await;
+        expect_lines(&mut jun, &["minji online", "minji idle", "minji offline"]).await;
         stop([home, second]).await;
     });
 }
@@ -229,12 +229,12 @@ fn without_gateways_and_by_default_nothing_is_sent_for_nodes_without_tables() {
         let third = node(3, &[&home, &second]).await;
         let mut jun = watch(&second.0, &second.1, &minji);
         third.0.actors.presence().opened(&minji, PHONE);
-        hears(&mut jun, &["minji online"]).await;
+        expect_lines(&mut jun, &["minji online"]).await;
         assert_eq!(read(&second, &minji).await, Some(Availability::Online));
         second.0.actors.presence().rows_may_have_changed(ShardId(0));
         home.0.actors.presence().block_changed(&minji, &user("jun"));
         third.0.actors.presence().closed(&minji, PHONE);
-        hears(&mut jun, &["minji online", "minji offline"]).await;
+        expect_lines(&mut jun, &["minji online", "minji offline"]).await;
         let nodes = [home, second, third];
         for update in nodes.iter().flat_map(|from| nodes.iter().flat_map(move |to| sent(from, to))) {
             let is_for_tableless = match &update {

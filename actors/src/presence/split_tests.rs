@@ -10,7 +10,7 @@ use madang_rules::slots::SlotMap;
 use madang_test_support::wait_until;
 use tokio::sync::watch::Sender;
 
-use super::tests::{Node, PHONE, ROOM, hand_over, hears, state, watch};
+use super::tests::{Node, PHONE, ROOM, expect_lines, hand_over, state, watch};
 use super::wire::{PresenceUpdate, Refused};
 use crate::runtime::cluster_port::{ClusterPort, PeerNodes};
 use crate::session::views::{Attention, Availability, VisiblePresence};
@@ -119,7 +119,7 @@ fn who_stays_never_changes_whichever_node_learns_of_the_split_first() {
                 pair.open(number % 2, user);
                 lines += &format!("{user} online\n");
                 for listener in &mut listeners {
-                    hears(listener, "a user has come", &lines).await;
+                    expect_lines(listener, "a user has come", &lines).await;
                 }
             }
             pair.nodes[1].0.actors.presence().attend(&users[3], PHONE, Attention::Away);
@@ -139,7 +139,7 @@ fn who_stays_never_changes_whichever_node_learns_of_the_split_first() {
             }
             for (on, listener) in listeners.iter_mut().enumerate() {
                 assert_eq!(pair.shown(on, &users).await, before);
-                hears(listener, "nothing has changed", &lines).await;
+                expect_lines(listener, "nothing has changed", &lines).await;
             }
             pair.stop().await;
         });

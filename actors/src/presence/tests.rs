@@ -44,13 +44,13 @@ fn is_online(yard: &TestNode, user: &UserId) -> bool {
 }
 
 /// Waits until all of these lines have arrived, and checks that nothing else has.
-pub(super) async fn hears(listener: &mut Listener, what: &str, lines: &str) {
-    wait_until(what, LIMIT, || listener.heard().len() >= lines.len()).await;
-    assert_eq!(listener.heard(), lines);
+pub(super) async fn expect_lines(listener: &mut Listener, what: &str, lines: &str) {
+    wait_until(what, LIMIT, || listener.received().len() >= lines.len()).await;
+    assert_eq!(listener.received(), lines);
 }
 
 #[test]
-fn a_room_hears_who_comes_with_the_first_device_and_goes_with_the_last() {
+fn a_room_learns_who_comes_with_the_first_device_and_goes_with_the_last() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         let minji = user("minji");
@@ -58,7 +58,7 @@ fn a_room_hears_who_comes_with_the_first_device_and_goes_with_the_last() {
         let presence = yard.actors.presence();
         assert_eq!(presence.shown(&[minji.clone(), user("jun")]).await, [None, None]);
         presence.opened(&minji, PHONE);
-        hears(&mut jun, "minji is here", "minji online\n").await;
+        expect_lines(&mut jun, "minji is here", "minji online\n").await;
         presence.opened(&minji, LAPTOP);
         let counted = || {
             let metrics = yard.actors.meter().read();
@@ -69,13 +69,13 @@ fn a_room_hears_who_comes_with_the_first_device_and_goes_with_the_last() {
         assert!(is_online(&yard, &minji));
         presence.closed(&minji, LAPTOP);
         assert!(is_online(&yard, &minji), "for the grace period");
-        hears(&mut jun, "minji has gone", "minji online\nminji offline\n").await;
+        expect_lines(&mut jun, "minji has gone", "minji online\nminji offline\n").await;
         assert!(!is_online(&yard, &minji));
         assert_eq!(counted(), (0, 0));
         let is_stored = || cluster.shows.lock().get(&minji).is_some_and(|row| row.last_active_ms > 0);
         wait_until("the last activity is stored", LIMIT, is_stored).await;
         presence.opened(&minji, PHONE);
-        hears(&mut jun, "minji is back", "minji online\nminji offline\nminji online\n").await;
+        expect_lines(&mut jun, "minji is back", "minji online\nminji offline\nminji online\n").await;
         yard.actors.stop().await;
     });
 }
@@ -92,22 +92,23 @@ fn who_puts_every_device_down_is_idle() {
         presence.opened(&minji, PHONE);
         presence.opened(&minji, LAPTOP);
         presence.attend(&minji, PHONE, Attention::Away);
-        hears(&mut jun, "minji is here", "minji online\n").await;
+        expect_lines(&mut jun, "minji is here", "minji online\n").await;
         presence.attend(&minji, LAPTOP, Attention::Away);
-        hears(&mut jun, "minji is idle", "minji online\nminji idle\n").await;
+        expect_lines(&mut jun, "minji is idle", "minji online\nminji idle\n").await;
         let shown = presence.shown(std::slice::from_ref(&minji)).await.remove(0).unwrap();
         assert!(shown.last_active_ms.is_some());
         presence.attend(&minji, LAPTOP, Attention::Active);
         // The laptop becomes inactive without a report from its client.
-        hears(&mut jun, "minji is idle again", "minji online\nminji idle\nminji online\nminji idle\n").await;
+        expect_lines(&mut jun, "minji is idle again", "minji online\nminji idle\nminji online\nminji idle\n")
+            .await;
         presence.active(&minji, LAPTOP);
-        wait_until("minji does something", LIMIT, || jun.heard().ends_with("idle\nminji online\n")).await;
+        wait_until("minji does something", LIMIT, || jun.received().ends_with("idle\nminji online\n")).await;
         yard.actors.stop().await;
     });
 }
 
 #[test]
-fn a_status_is_told_and_who_is_invisible_is_offline_to_others_and_not_to_their_own_devices() {
+fn a_status_is_sent_and_who_is_invisible_is_offline_to_others_and_not_to_their_own_devices() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         let minji = user("minji");
@@ -115,7 +116,7 @@ fn a_status_is_told_and_who_is_invisible_is_offline_to_others_and_not_to_their_o
         let mut own = yard.listener(&minji, PHONE);
         own.join(ROOM);
         yard.actors.presence().opened(&minji, PHONE);
-        hears(&mut jun, "minji is here", "minji online\n").await;
+        expect_lines(&mut jun, "minji is here", "minji online\n").await;
         let status = Status { text: "lunch".into(), ..Status::default() };
         let op = PresenceOp::Show {
             visibility: None,
@@ -123,16 +124,16 @@ fn a_status_is_told_and_who_is_invisible_is_offline_to_others_and_not_to_their_o
             status_for_ms: None,
         };
         cluster.show(minji.clone(), op);
-        hears(&mut jun, "minji eats", "minji online\nminji online (lunch)\n").await;
+        expect_lines(&mut jun, "minji eats", "minji online\nminji online (lunch)\n").await;
         let show =
             |visibility| PresenceOp::Show { visibility: Some(visibility), status: None, status_for_ms: None };
         cluster.show(minji.clone(), show(Visibility::Invisible));
-        wait_until("minji hides", LIMIT, || jun.heard().ends_with("minji offline (lunch)\n")).await;
+        wait_until("minji hides", LIMIT, || jun.received().ends_with("minji offline (lunch)\n")).await;
         assert_eq!(state(&yard, &minji), Availability::Offline);
         cluster.show(minji.clone(), show(Visibility::Visible));
-        wait_until("minji shows up", LIMIT, || jun.heard().ends_with("minji online (lunch)\n")).await;
+        wait_until("minji shows up", LIMIT, || jun.received().ends_with("minji online (lunch)\n")).await;
         let about_oneself = "you are Visible\nyou are Invisible\nyou are Visible\n";
-        wait_until("minji's phone heard all", LIMIT, || own.heard() == about_oneself).await;
+        wait_until("minji's phone heard all", LIMIT, || own.received() == about_oneself).await;
         yard.actors.stop().await;
     });
 }
@@ -200,7 +201,7 @@ fn a_user_who_turns_idle_on_another_node_was_last_active_with_the_last_request()
 }
 
 #[test]
-fn large_rooms_are_not_told() {
+fn large_rooms_are_not_notified() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         let (minji, haneul) = (user("minji"), user("haneul"));
@@ -210,17 +211,17 @@ fn large_rooms_are_not_told() {
         yard.actors.presence().opened(&minji, PHONE);
         wait_until("minji is online", LIMIT, || is_online(&yard, &minji)).await;
         yard.actors.presence().closed(&minji, PHONE);
-        wait_until("minji was told of", LIMIT, || !is_online(&yard, &minji)).await;
+        wait_until("minji was announced", LIMIT, || !is_online(&yard, &minji)).await;
         cluster.joined.store(200, Ordering::Relaxed);
         yard.actors.presence().opened(&haneul, PHONE);
-        wait_until("haneul is here", LIMIT, || jun.heard().contains("haneul online")).await;
-        assert!(!jun.heard().contains("minji online"), "{}", jun.heard());
+        wait_until("haneul is here", LIMIT, || jun.received().contains("haneul online")).await;
+        assert!(!jun.received().contains("minji online"), "{}", jun.received());
         yard.actors.stop().await;
     });
 }
 
 #[test]
-fn contacts_are_told_wherever_they_are_and_who_is_blocked_is_not_told_even_in_a_room() {
+fn contacts_are_notified_wherever_they_are_and_who_is_blocked_is_not_notified_even_in_a_room() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         let (minji, haneul) = (user("minji"), user("haneul"));
@@ -230,22 +231,22 @@ fn contacts_are_told_wherever_they_are_and_who_is_blocked_is_not_told_even_in_a_
         let circle = Observers { contacts: vec![haneul.clone()], blocked: vec![user("jun")] };
         cluster.circles.lock().insert(minji.clone(), circle);
         yard.actors.presence().opened(&minji, PHONE);
-        hears(&mut contact, "the contact hears", "minji online\n").await;
+        expect_lines(&mut contact, "the contact hears", "minji online\n").await;
         let circle = Observers { contacts: vec![haneul.clone()], blocked: Vec::new() };
         cluster.circles.lock().insert(minji.clone(), circle);
         cluster.features.lock().set(Feature::Presence, row::Switch::Off);
         yard.actors.presence().attend(&minji, PHONE, Attention::Away);
         // When the contact has got the change, it is already decided who else gets it.
-        hears(&mut contact, "the contact hears", "minji online\nminji idle\n").await;
+        expect_lines(&mut contact, "the contact hears", "minji online\nminji idle\n").await;
         cluster.features.lock().set(Feature::Presence, row::Switch::On);
         yard.actors.presence().attend(&minji, PHONE, Attention::Active);
-        hears(&mut jun, "jun hears what is told in rooms with presence", "minji online\n").await;
+        expect_lines(&mut jun, "jun hears what is sent in rooms with presence", "minji online\n").await;
         yard.actors.stop().await;
     });
 }
 
 #[test]
-fn switched_off_it_tells_nobody_anything_and_still_knows_who_is_connected() {
+fn switched_off_it_sends_nobody_anything_and_still_knows_who_is_connected() {
     run(async {
         let presence = PresenceOptions { switch: OnOff::Off, ..PresenceOptions::default() };
         let (yard, cluster) = TestNode::fake(ActorOptions { presence, ..options() }).await;
@@ -291,11 +292,11 @@ fn who_is_on_one_node_is_online_on_all_wherever_the_home_is() {
         let (minji, haneul) = (user("minji"), user("haneul"));
         first.actors.presence().opened(&minji, PHONE);
         second.actors.presence().opened(&haneul, PHONE);
-        wait_until("jun hears", LIMIT, || jun.heard() == "minji online\n").await;
+        wait_until("jun hears", LIMIT, || jun.received() == "minji online\n").await;
         wait_until("both know", LIMIT, || is_online(&second, &minji) && is_online(&first, &haneul)).await;
         assert_eq!(second.actors.meter().read().users_online, 1, "counted where the connection is");
         first.actors.presence().closed(&minji, PHONE);
-        wait_until("minji has gone", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("minji has gone", LIMIT, || jun.received() == "minji online\nminji offline\n").await;
         second.actors.presence().attend(&haneul, PHONE, Attention::Away);
         wait_until("haneul is idle", LIMIT, || state(&first, &haneul) == Availability::Idle).await;
         // Reported on another node than the one with the connection.
@@ -313,7 +314,7 @@ fn who_is_on_two_nodes_and_leaves_one_stays_online() {
         let ((first, _), (second, _), mut jun) = two_nodes().await;
         let minji = user("minji");
         first.actors.presence().opened(&minji, PHONE);
-        wait_until("minji is here", LIMIT, || jun.heard() == "minji online\n").await;
+        wait_until("minji is here", LIMIT, || jun.received() == "minji online\n").await;
         second.actors.presence().opened(&minji, LAPTOP);
         second.actors.presence().attend(&minji, LAPTOP, Attention::Away);
         first.actors.presence().closed(&minji, PHONE);
@@ -325,7 +326,7 @@ fn who_is_on_two_nodes_and_leaves_one_stays_online() {
         first.actors.presence().closed(&haneul, PHONE);
         wait_until("haneul has gone", LIMIT, || !is_online(&second, &haneul)).await;
         assert_eq!((state(&first, &minji), state(&second, &minji)), (Availability::Idle, Availability::Idle));
-        assert_eq!(jun.heard(), "minji online\nminji idle\n");
+        assert_eq!(jun.received(), "minji online\nminji idle\n");
         first.actors.stop().await;
         second.actors.stop().await;
     });
@@ -338,14 +339,16 @@ fn the_users_of_a_node_that_cannot_be_reached_go_offline_after_the_grace_period(
         let mut jun = watch(&first, &one, &user("minji"));
         let minji = user("minji");
         second.actors.presence().opened(&minji, PHONE);
-        wait_until("minji is here", LIMIT, || jun.heard() == "minji online\n").await;
+        wait_until("minji is here", LIMIT, || jun.received() == "minji online\n").await;
         one.unlink(&two);
         assert!(is_online(&first, &minji), "for the grace period");
-        wait_until("minji has gone", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("minji has gone", LIMIT, || jun.received() == "minji online\nminji offline\n").await;
         // The other node is reachable again, and minji was connected to it all the time.
         one.link(&two);
-        wait_until("minji is back", LIMIT, || jun.heard() == "minji online\nminji offline\nminji online\n")
-            .await;
+        wait_until("minji is back", LIMIT, || {
+            jun.received() == "minji online\nminji offline\nminji online\n"
+        })
+        .await;
         first.actors.stop().await;
         second.actors.stop().await;
     });
@@ -381,7 +384,7 @@ fn nobody_goes_offline_while_the_home_moves_and_those_who_left_meanwhile_do() {
         wait_until("minji has gone", LIMIT, || !is_online(&first, &minji) && !is_online(&second, &minji))
             .await;
         assert!(is_online(&first, &haneul) && is_online(&second, &haneul));
-        wait_until("jun heard it", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("jun heard it", LIMIT, || jun.received() == "minji online\nminji offline\n").await;
         first.actors.stop().await;
         second.actors.stop().await;
     });
@@ -401,7 +404,7 @@ fn the_users_of_a_home_that_died_go_offline_and_those_who_moved_within_the_grace
         second.actors.presence().opened(&haneul, PHONE);
         wait_until("minji has gone", LIMIT, || !is_online(&second, &minji)).await;
         assert!(is_online(&second, &haneul));
-        wait_until("jun heard it", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("jun heard it", LIMIT, || jun.received() == "minji online\nminji offline\n").await;
         first.actors.stop().await;
         second.actors.stop().await;
     });
@@ -413,7 +416,7 @@ fn a_home_on_a_node_that_has_just_started_learns_from_the_others_who_was_there()
         let ((first, one), (second, two), mut jun) = two_nodes().await;
         let minji = user("minji");
         first.actors.presence().opened(&minji, PHONE);
-        wait_until("minji is here", LIMIT, || jun.heard() == "minji online\n").await;
+        wait_until("minji is here", LIMIT, || jun.received() == "minji online\n").await;
         // The home's node dies with minji's connection before the third node has heard anything.
         one.unlink(&two);
         let three = FakeCluster::of_node(3, 1);
@@ -422,10 +425,10 @@ fn a_home_on_a_node_that_has_just_started_learns_from_the_others_who_was_there()
         two.leader.send_replace(Leader::Node(3));
         let third = TestNode::start(three.clone(), options()).await;
         wait_until("the new home knows", LIMIT, || is_online(&third, &minji)).await;
-        assert_eq!(jun.heard(), "minji online\n", "for the grace period");
+        assert_eq!(jun.received(), "minji online\n", "for the grace period");
         wait_until("minji has gone", LIMIT, || !is_online(&third, &minji) && !is_online(&second, &minji))
             .await;
-        wait_until("jun heard it", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("jun heard it", LIMIT, || jun.received() == "minji online\nminji offline\n").await;
         for node in [first, second, third] {
             node.actors.stop().await;
         }

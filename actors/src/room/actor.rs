@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use futures_util::FutureExt;
-use madang_cluster::{ClusterError, CommandAnswer, Leader, LogPage};
+use madang_cluster::{ClusterError, CommandResponse, Leader, LogPage};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{Op, Outcome, Refusal, Reply, RoomOp};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
@@ -39,7 +39,7 @@ pub(crate) struct RoomActor;
 pub(crate) struct RoomActorArguments {
     pub(crate) room: RoomId,
     /// What it shares with the shard's other rooms.
-    pub(crate) around: Arc<ShardContext>,
+    pub(crate) context: Arc<ShardContext>,
 }
 
 /// What the actors of one shard share.
@@ -63,7 +63,7 @@ pub(crate) struct ShardContext {
 /// The state of a running actor.
 pub(crate) struct RoomActorState {
     room: RoomId,
-    around: Arc<ShardContext>,
+    context: Arc<ShardContext>,
     machine: RoomMachine<PageReader>,
     /// Each command that waits for its response has a clone.
     in_flight: Arc<()>,
@@ -86,13 +86,13 @@ impl Actor for RoomActor {
         _: ActorRef<RoomMessage>,
         arguments: RoomActorArguments,
     ) -> Result<RoomActorState, ActorProcessingErr> {
-        let RoomActorArguments { room, around } = arguments;
-        let machine = RoomMachine::new(&around.options, around.budget.clone());
-        let active = Arc::clone(&around.counters.rooms_active);
-        let heat = HeatReport::new(room, around.board.clone());
+        let RoomActorArguments { room, context } = arguments;
+        let machine = RoomMachine::new(&context.options, context.budget.clone());
+        let active = Arc::clone(&context.counters.rooms_active);
+        let heat = HeatReport::new(room, context.board.clone());
         Ok(RoomActorState {
             room,
-            around,
+            context,
             machine,
             in_flight: Arc::default(),
             large_sends: LargeSends::default(),
@@ -118,7 +118,7 @@ impl Actor for RoomActor {
             RoomMessage::Typing(note) => state.typing(note),
             RoomMessage::Read(ReadPage { wanted, reader }) => {
                 state.count(Some(RequestKind::Fetch), &myself);
-                let per_second = state.around.cluster.tuned().shed.pages_per_s;
+                let per_second = state.context.cluster.tuned().shed.pages_per_s;
                 if let Err(why) = state.machine.admit_page(wanted.page, per_second, state.now_us()) {
                     reader.response.send(Err(why));
                     return Ok(());
@@ -144,12 +144,12 @@ impl Actor for RoomActor {
             RoomMessage::SumCrowd => state.sum_crowd(&myself),
             RoomMessage::MeasureHeat => {
                 let now_ms = state.now_us() / 1_000;
-                let then = state.heat.poll(&state.around.cluster.tuned().heat, now_ms);
+                let then = state.heat.poll(&state.context.cluster.tuned().heat, now_ms);
                 state.machine.heated(state.heat.is_hot());
                 poll_again(then, now_ms, &myself);
             }
             #[cfg(test)]
-            RoomMessage::Fail => panic!("told to fail"),
+            RoomMessage::Fail => panic!("a failure on purpose"),
         }
         Ok(())
     }
@@ -175,18 +175,18 @@ impl RoomActorState {
         if let Err(refused) = admitted {
             return response.send(Err(refused));
         }
-        if let Some(refusal) = self.plain_words.refusal(&self.around, (&self.room, &user), &op) {
+        if let Some(refusal) = self.plain_words.refusal(&self.context, &self.room, &user, &op) {
             return response.send(Ok(Err(refusal)));
         }
         if self.plain_words.is_room_open() && matches!(op.without_key(), RoomOp::Send { .. }) {
-            self.display_names.before_send(&self.around, self.room, &user, now_us / 1_000);
+            self.display_names.before_send(&self.context, self.room, &user, now_us / 1_000);
         }
         let is_join = RequestKind::by(&op) == Some(RequestKind::Join);
         let entrant = if is_join { Some(user.clone()) } else { None };
         let op = Op::Room { room: self.room, user, op };
         let Some(response) = self.large_sends.enter(&op, response) else { return };
         let counted = Arc::clone(&self.in_flight);
-        let then = move |outcome: CommandAnswer| {
+        let then = move |outcome: CommandResponse| {
             drop((permit, counted));
             response.send(match outcome {
                 // Like a change of leader: nothing was done, and the next try finds the room.
@@ -194,9 +194,9 @@ impl RoomActorState {
                 outcome => outcome.map_err(Into::into),
             });
         };
-        self.around.cluster.submit(self.around.shard, op, Box::new(then));
+        self.context.cluster.submit(self.context.shard, op, Box::new(then));
         if let Some(user) = entrant {
-            display_names::after_join(&self.around, self.room, &user);
+            display_names::after_join(&self.context, self.room, &user);
         }
     }
 
@@ -215,7 +215,7 @@ impl RoomActorState {
             return;
         }
         if let Some(sum) = crowd.take_sum(self.room, self.now_us() / 1_000) {
-            self.around.crowds.tell(&sum);
+            self.context.crowds.broadcast(&sum);
         }
         if !crowd.is_empty() {
             self.crowd = Some(crowd);
@@ -224,15 +224,15 @@ impl RoomActorState {
     }
 
     fn is_leader(&self) -> bool {
-        let (cluster, shard) = (&self.around.cluster, self.around.shard);
+        let (cluster, shard) = (&self.context.cluster, self.context.shard);
         cluster.slots().of_room(&self.room) == shard
             && cluster.leader(shard).is_ok_and(|leader| *leader.borrow() == Leader::Here)
     }
 
     fn let_in(&mut self, user: &UserId, now_us: u64) -> Result<(), ActorError> {
-        let admitted = self.machine.admit_entry(user, self.around.cluster.tuned().joins, now_us);
+        let admitted = self.machine.admit_entry(user, self.context.cluster.tuned().joins, now_us);
         if admitted.is_err() {
-            self.around.counters.join_put_off();
+            self.context.counters.join_put_off();
         }
         admitted
     }
@@ -240,16 +240,16 @@ impl RoomActorState {
     fn typing(&mut self, note: TypingNote) {
         let TypingNote { user, session, typing, response, permit } = note;
         let now_us = self.now_us();
-        let told = match self.machine.typists().admit(&user, now_us) {
-            Ok(told) => told,
+        let reach = match self.machine.typists().admit(&user, now_us) {
+            Ok(reach) => reach,
             Err(refused) => return response.send(Err(refused)),
         };
-        let members_max = self.around.options.typing.room_members_max;
-        let (around, room) = (self.around.clone(), self.room);
+        let members_max = self.context.options.typing.room_members_max;
+        let (context, room) = (self.context.clone(), self.room);
         let mut check = Box::pin(async move {
-            let now_ms = around.cluster.now_ms();
+            let now_ms = context.cluster.now_ms();
             let typist =
-                async { around.cluster.reader_now(around.shard)?.typist(&room, &user, now_ms).await };
+                async { context.cluster.reader_now(context.shard)?.typist(&room, &user, now_ms).await };
             let outcome: Outcome = match typist.await {
                 Ok(TypingPermission::Member { members }) if members > members_max => {
                     Err(Refusal::SwitchedOff)
@@ -258,8 +258,8 @@ impl RoomActorState {
                 Ok(TypingPermission::Refused(refusal)) => Err(refusal),
                 Err(error) => return response.send(Err(error.into())),
             };
-            if outcome.is_ok() && told == TypingReach::ToAll {
-                around.typing.tell(room, user, session, typing);
+            if outcome.is_ok() && reach == TypingReach::ToAll {
+                context.typing.broadcast(room, user, session, typing);
             }
             response.send(Ok(outcome));
             drop(permit);
@@ -271,7 +271,7 @@ impl RoomActorState {
     }
 
     fn now_us(&self) -> u64 {
-        u64::try_from(self.around.epoch.elapsed().as_micros()).unwrap_or(u64::MAX)
+        u64::try_from(self.context.epoch.elapsed().as_micros()).unwrap_or(u64::MAX)
     }
 
     /// `why` is the error for readers whose read failed.
@@ -289,7 +289,7 @@ impl RoomActorState {
                 RoomEffect::ReadForAll(key, reader, wanted) => {
                     self.read_for(reader, wanted, Some((key, myself.clone())));
                 }
-                RoomEffect::TurnAway(reader, limit) => {
+                RoomEffect::Refuse(reader, limit) => {
                     reader.response.send(Err(ActorError::Overloaded { what: "the room's readers", limit }));
                 }
                 RoomEffect::Fail(reader) => {
@@ -301,8 +301,8 @@ impl RoomActorState {
     }
 
     fn load(&self, events_max: usize, myself: ActorRef<RoomMessage>) {
-        self.around.counters.page_read();
-        let (now, room) = (self.around.cluster.reader_now(self.around.shard), self.room);
+        self.context.counters.page_read();
+        let (now, room) = (self.context.cluster.reader_now(self.context.shard), self.room);
         tokio::spawn(async move {
             // A replica may be behind what a reader must see. Such a reader gets a read of its own.
             let page = match now {
@@ -321,7 +321,7 @@ impl RoomActorState {
         wanted: PageRequest,
         for_all: Option<(PageKey, ActorRef<RoomMessage>)>,
     ) {
-        self.around.counters.page_read();
+        self.context.counters.page_read();
         let room = self.room;
         tokio::spawn(async move {
             let PageReader { from, response, permit } = reader;

@@ -30,7 +30,7 @@ impl DisplayNames {
     /// To be called before a message to an open room is proposed.
     pub(super) fn before_send(
         &mut self,
-        around: &Arc<ShardContext>,
+        context: &Arc<ShardContext>,
         room: RoomId,
         user: &UserId,
         now_ms: u64,
@@ -41,18 +41,18 @@ impl DisplayNames {
         }
         if self.checked_ms.get(user).is_none_or(|checked_ms| now_ms >= checked_ms + CHECK_EVERY_MS) {
             self.checked_ms.insert(user.clone(), now_ms);
-            start_copy(around, room, user, IsJoining::No);
+            start_copy(context, room, user, IsJoining::No);
         }
     }
 }
 
 /// To be called after a join of any room is proposed. A leader reads its own rows at once. If it cannot, no command waits.
-pub(super) fn after_join(around: &Arc<ShardContext>, room: RoomId, user: &UserId) {
-    if let Ok(reader) = around.cluster.reader_now(around.shard)
+pub(super) fn after_join(context: &Arc<ShardContext>, room: RoomId, user: &UserId) {
+    if let Ok(reader) = context.cluster.reader_now(context.shard)
         && let Some(Ok(Some(head))) = reader.head(&room).now_or_never()
         && head.kind == RoomKind::Open
     {
-        start_copy(around, room, user, IsJoining::Yes);
+        start_copy(context, room, user, IsJoining::Yes);
     }
 }
 
@@ -63,13 +63,13 @@ enum IsJoining {
     No,
 }
 
-fn start_copy(around: &Arc<ShardContext>, room: RoomId, user: &UserId, joining: IsJoining) {
-    if !around.cluster.supports(Since::Crowds) {
+fn start_copy(context: &Arc<ShardContext>, room: RoomId, user: &UserId, joining: IsJoining) {
+    if !context.cluster.supports(Since::Crowds) {
         return;
     }
-    let (around, user) = (Arc::clone(around), user.clone());
+    let (context, user) = (Arc::clone(context), user.clone());
     let mut task = Box::pin(async move {
-        if let Err(error) = copy(&around, room, user, joining).await {
+        if let Err(error) = copy(&context, room, user, joining).await {
             tracing::debug!(%error, "a display name is copied with a later message");
         }
     });
@@ -79,20 +79,20 @@ fn start_copy(around: &Arc<ShardContext>, room: RoomId, user: &UserId, joining: 
 }
 
 async fn copy(
-    around: &ShardContext,
+    context: &ShardContext,
     room: RoomId,
     user: UserId,
     joining: IsJoining,
 ) -> Result<(), ClusterError> {
-    let cluster = &around.cluster;
-    let stored = cluster.reader_now(around.shard)?.copied_name(&room, &user).await?;
+    let cluster = &context.cluster;
+    let stored = cluster.reader_now(context.shard)?.copied_name(&room, &user).await?;
     if stored.is_none() && joining == IsJoining::No {
         return Ok(());
     }
     let name = cluster.reader_now(cluster.slots().of_user(&user))?.display_name(&user).await?;
     if let Some(name) = name.filter(|name| Some(name) != stored.as_ref()) {
         let op = RoomOp::Crowd(CrowdOp::CopyDisplayName(name));
-        cluster.submit(around.shard, Op::Room { room, user, op }, Box::new(drop));
+        cluster.submit(context.shard, Op::Room { room, user, op }, Box::new(drop));
     }
     Ok(())
 }

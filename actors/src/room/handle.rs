@@ -44,7 +44,7 @@ tokio::task_local! {
     static IS_CLIENT_GONE: Box<dyn Fn() -> bool>;
 }
 
-/// Runs an operation for a client that may hang up, which `is_gone` tells.
+/// Runs an operation for a client that may hang up, which `is_gone` reports.
 pub fn for_client<F: Future>(
     is_gone: impl Fn() -> bool + 'static,
     operation: F,
@@ -76,7 +76,7 @@ struct RoomsShared {
     commands_max: usize,
     forwarded_max: usize,
     reads_max: usize,
-    answer_timeout_ms: u64,
+    response_timeout_ms: u64,
     leader_wait_ms: u64,
 }
 
@@ -107,7 +107,7 @@ impl RouterPermits {
     }
 }
 
-/// A command whose place among the others of its user in its room is fixed. The response comes later.
+/// A command whose order among the others of its user in its room is fixed. The response comes later.
 pub struct OrderedCommand {
     rooms: RoomActors,
     room: RoomId,
@@ -119,12 +119,12 @@ pub struct OrderedCommand {
 impl OrderedCommand {
     /// Waits for the response, like [`RoomActors::decide`]. But a command that comes back undone is submitted again only if
     /// no other of its user to its room was in flight beside it.
-    pub async fn answered(self) -> Result<Outcome, ActorError> {
+    pub async fn wait(self) -> Result<Outcome, ActorError> {
         let Self { rooms, room, in_flight, op, response } = self;
         let again = |waited_ms| {
             in_flight.if_alone(|room, user| rooms.submit_after(waited_ms, room, user.clone(), op.clone()))
         };
-        rooms.answered_after_tries(room, response, again).await
+        rooms.wait_with_retries(room, response, again).await
     }
 }
 
@@ -138,7 +138,7 @@ impl RoomActors {
             commands_max: options.shard_commands_max,
             forwarded_max: options.shard_forwarded_max,
             reads_max: options.shard_reads_max,
-            answer_timeout_ms: options.answer_timeout_ms,
+            response_timeout_ms: options.response_timeout_ms,
             leader_wait_ms: options.leader_wait_ms,
         }))
     }
@@ -228,13 +228,13 @@ impl RoomActors {
     ) -> Result<Outcome, ActorError> {
         let is_committing =
             || self.0.cluster.upgrade().is_some_and(|cluster| cluster.is_committing(self.shard_of(&room)));
-        while_committing(began, self.0.answer_timeout_ms, is_committing, response)
+        while_committing(began, self.0.response_timeout_ms, is_committing, response)
             .await?
             .unwrap_or(Err(ActorError::Restarted))
     }
 
     /// Waits for a command's response, but only as long as its client is there.
-    async fn answered(
+    async fn wait_for_response(
         &self,
         room: RoomId,
         began: Instant,
@@ -257,19 +257,19 @@ impl RoomActors {
     /// leadership moves to another node or the shard is split. Later commands of the caller may then be decided first.
     pub async fn decide(&self, room: RoomId, user: &UserId, op: RoomOp) -> Result<Outcome, ActorError> {
         let again = |waited_ms| Some(self.submit_after(waited_ms, room, user.clone(), op.clone()));
-        self.answered_after_tries(room, self.submit(room, user.clone(), op.clone()), again).await
+        self.wait_with_retries(room, self.submit(room, user.clone(), op.clone()), again).await
     }
 
     /// Calls `again`, with the milliseconds so far, whenever a command has come back undone. All tries together wait for a
     /// leader as long as one command does, and none is begun for a client that is gone ([`for_client`]).
-    async fn answered_after_tries(
+    async fn wait_with_retries(
         &self,
         room: RoomId,
         first: oneshot::Receiver<Result<Outcome, ActorError>>,
         again: impl Fn(u64) -> Option<oneshot::Receiver<Result<Outcome, ActorError>>>,
     ) -> Result<Outcome, ActorError> {
-        let (began, after_ms) = (Instant::now(), self.0.answer_timeout_ms);
-        let mut response = self.answered(room, began, first).await;
+        let (began, after_ms) = (Instant::now(), self.0.response_timeout_ms);
+        let mut response = self.wait_for_response(room, began, first).await;
         while matches!(response, Err(ActorError::Cluster(ClusterError::NotLeader { .. }))) {
             tokio::time::sleep(Duration::from_millis(HANDED_OVER_MS)).await;
             let waited_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
@@ -277,7 +277,7 @@ impl RoomActors {
                 break;
             }
             let Some(next) = again(waited_ms) else { break };
-            response = self.answered(room, began, next).await;
+            response = self.wait_for_response(room, began, next).await;
         }
         response
     }
@@ -370,7 +370,7 @@ impl RoomActors {
             let wanted = PageRequest { page, limit, bytes_max, at_least: head.last_seq };
             self.insist(&from, room, wanted).await
         };
-        let after_ms = self.0.answer_timeout_ms;
+        let after_ms = self.0.response_timeout_ms;
         match tokio::time::timeout(Duration::from_millis(after_ms), response).await {
             Ok(response) => response,
             Err(_) => Err(ClusterError::Timeout { after_ms }.into()),
@@ -389,7 +389,7 @@ impl RoomActors {
             if !matches!(response, Err(ActorError::Restarted)) {
                 break;
             }
-            // The actor was replaced before it answered. Reading twice is harmless.
+            // The actor was replaced before it responded. Reading twice is harmless.
             tokio::task::yield_now().await;
         }
         response

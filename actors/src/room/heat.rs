@@ -1,6 +1,6 @@
 //! Measures the load of one room, and decides whether the room is hot. Pure.
 //!
-//! Refused requests count too: a room under a flood that is turned away is hot, and a room must not look
+//! Refused requests count too: a room under a flood that is refused is hot, and a room must not look
 //! cooler because it sheds load.
 //!
 //! Memory and time for each request are constant: one bucket for each second of a short window. Only complete
@@ -181,11 +181,11 @@ impl HeatState {
 #[derive(Debug, Default)]
 struct HeatWindow {
     newest_s: u64,
-    buckets: [AskCounts; BUCKETS],
+    buckets: [RequestCounts; BUCKETS],
 }
 
 #[derive(Debug, Clone, Copy, Default)]
-struct AskCounts {
+struct RequestCounts {
     sends: u32,
     fetches: u32,
     joins: u32,
@@ -210,7 +210,7 @@ impl HeatWindow {
         let now = bucket(self.newest_s);
         let complete =
             || self.buckets.iter().enumerate().filter(|(at, _)| *at != now).map(|(_, counts)| counts);
-        let rate = |of: fn(&AskCounts) -> u32| {
+        let rate = |of: fn(&RequestCounts) -> u32| {
             let sum: u64 = complete().map(|counts| u64::from(of(counts))).sum();
             u32::try_from(sum / WINDOW_S as u64).unwrap_or(u32::MAX)
         };
@@ -234,7 +234,7 @@ impl HeatWindow {
         for age in 0..passed {
             let at = bucket(self.newest_s.saturating_sub(age));
             if let Some(counts) = self.buckets.get_mut(at) {
-                *counts = AskCounts::default();
+                *counts = RequestCounts::default();
             }
         }
     }

@@ -24,9 +24,9 @@ pub(super) fn until_next_poll(now_ms: u64) -> Duration {
 pub(super) struct HeatReport {
     room: RoomId,
     board: HotRoomBoard,
-    thermometer: HeatMeter,
+    meter: HeatMeter,
     /// Whether the timer for the next report is set.
-    polls: bool,
+    has_timer: bool,
 }
 
 /// Whether the actor must set a timer of [`until_next_poll`].
@@ -41,26 +41,26 @@ pub(super) enum NextPoll {
 impl HeatReport {
     /// A room without any request.
     pub(super) fn new(room: RoomId, board: HotRoomBoard) -> Self {
-        Self { room, board, thermometer: HeatMeter::default(), polls: false }
+        Self { room, board, meter: HeatMeter::default(), has_timer: false }
     }
 
     /// Counts a request.
     pub(super) fn count(&mut self, asked: RequestKind, now_ms: u64) -> NextPoll {
-        self.thermometer.count(asked, now_ms);
-        if self.polls || !self.thermometer.is_warm() {
+        self.meter.count(asked, now_ms);
+        if self.has_timer || !self.meter.is_warm() {
             return NextPoll::Nothing;
         }
-        self.polls = true;
+        self.has_timer = true;
         NextPoll::Poll
     }
 
     /// Reads the heat and reports it to the board.
     pub(super) fn poll(&mut self, limits: &HeatLimits, now_ms: u64) -> NextPoll {
         // As of its tick, so that two readings are whole seconds apart.
-        let reading = self.thermometer.poll(limits, now_ms - now_ms % POLL_TICK_MS);
-        self.polls = self.thermometer.is_warm();
-        if self.polls {
-            self.board.tell(self.room, reading);
+        let reading = self.meter.poll(limits, now_ms - now_ms % POLL_TICK_MS);
+        self.has_timer = self.meter.is_warm();
+        if self.has_timer {
+            self.board.record(self.room, reading);
             NextPoll::Poll
         } else {
             self.board.forget(&self.room);
@@ -70,13 +70,13 @@ impl HeatReport {
 
     /// Whether it was hot at the last report.
     pub(super) fn is_hot(&self) -> bool {
-        self.thermometer.is_hot()
+        self.meter.is_hot()
     }
 }
 
 impl Drop for HeatReport {
     fn drop(&mut self) {
-        if self.polls {
+        if self.has_timer {
             self.board.forget(&self.room);
         }
     }

@@ -18,7 +18,7 @@ const LIMITS: HeatLimits = HeatLimits {
 /// Measures a room second by second.
 #[derive(Default)]
 struct Room {
-    thermometer: HeatMeter,
+    meter: HeatMeter,
     second: u64,
 }
 
@@ -30,10 +30,10 @@ impl Room {
 
     fn second_of(&mut self, each: u32, asked: RequestKind, limits: &HeatLimits) -> HeatReading {
         for _ in 0..each {
-            self.thermometer.count(asked, self.second * 1_000 + 500);
+            self.meter.count(asked, self.second * 1_000 + 500);
         }
         self.second += 1;
-        self.thermometer.poll(limits, self.second * 1_000)
+        self.meter.poll(limits, self.second * 1_000)
     }
 
     fn sends(&mut self, each: u32, seconds: u64) -> Vec<u32> {
@@ -59,7 +59,7 @@ fn sends_fetches_and_joins_are_counted_apart() {
     for asked in [RequestKind::Send, RequestKind::Fetch, RequestKind::Fetch, RequestKind::Join] {
         room.asked(3, asked, 1);
     }
-    let heat = room.thermometer.poll(&LIMITS, 3_000).heat;
+    let heat = room.meter.poll(&LIMITS, 3_000).heat;
     assert_eq!(heat, Heat { sends_per_s: 0, fetches_per_s: 2, joins_per_s: 1 });
     assert_eq!(heat.total_per_s(), 3);
 }
@@ -117,7 +117,7 @@ fn a_hot_room_cools_when_it_stays_below_the_lower_limit_for_as_long_as_it_says()
 }
 
 #[test]
-fn limits_that_change_hold_from_the_next_look() {
+fn limits_that_change_hold_from_the_next_poll() {
     let mut room = Room::default();
     let low = HeatLimits { sends_per_s: 5, hot_after_ms: 0, cool_after_ms: 0, ..LIMITS };
     room.asked(10, RequestKind::Send, 5);
@@ -131,16 +131,16 @@ fn limits_that_change_hold_from_the_next_look() {
 #[test]
 fn a_room_is_warm_while_much_was_asked_or_it_is_hot() {
     let mut room = Room::default();
-    room.thermometer.count(RequestKind::Send, 0);
-    room.thermometer.count(RequestKind::Fetch, 0);
-    assert!(!room.thermometer.is_warm());
-    room.thermometer.count(RequestKind::Join, 900);
-    assert!(room.thermometer.is_warm());
+    room.meter.count(RequestKind::Send, 0);
+    room.meter.count(RequestKind::Fetch, 0);
+    assert!(!room.meter.is_warm());
+    room.meter.count(RequestKind::Join, 900);
+    assert!(room.meter.is_warm());
     room.sends(0, 4);
-    assert!(!room.thermometer.is_warm());
+    assert!(!room.meter.is_warm());
     room.hot(100, 5);
     room.hot(0, 5);
-    assert!(room.thermometer.is_warm(), "hot still");
+    assert!(room.meter.is_warm(), "hot still");
 }
 
 proptest! {

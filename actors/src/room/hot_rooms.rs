@@ -5,7 +5,7 @@
 //! cluster asks all nodes and adds the numbers up. Each node decides by its own load whether a room is hot.
 //!
 //! Reading order: `board` (the warmest rooms of this node), `merge` (several nodes' boards as one list),
-//! `wire` (the messages between nodes), `cluster_report` (asks all nodes, and answers them).
+//! `wire` (the messages between nodes), `cluster_report` (asks all nodes, and responds to them).
 
 mod board;
 pub use board::BoardSummary;

@@ -1,5 +1,5 @@
 //! The large sends of a room that are not decided yet. If the sender of one has given up and repeats it, the repeat waits for
-//! the first attempt. Proposed again, it would wait behind that attempt on a slow line, and time out in its turn.
+//! the first attempt. Proposed again, it would wait behind that attempt on a slow line, and time out too.
 
 use std::sync::{Arc, Weak};
 

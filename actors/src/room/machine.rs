@@ -22,7 +22,7 @@ const OWN_TRIES: SendRate = SendRate { per_second: 1, burst: 10 };
 /// What the actor does next. `W` is a reader who waits for a page.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum RoomEffect<W> {
-    /// Answer the reader with this page.
+    /// Respond to the reader with this page.
     Give(W, EventPage),
     /// Read the newest events in a task, then call [`RoomMachine::loaded`].
     Load { events_max: usize },
@@ -30,9 +30,9 @@ pub(super) enum RoomEffect<W> {
     ReadFor(W, PageRequest),
     /// Read this page in a task for this reader, then call [`RoomMachine::landed`].
     ReadForAll(PageKey, W, PageRequest),
-    /// Answer that too many readers are waiting.
-    TurnAway(W, usize),
-    /// Answer that the read has failed.
+    /// Respond that too many readers are waiting.
+    Refuse(W, usize),
+    /// Respond that the read has failed.
     Fail(W),
 }
 
@@ -178,7 +178,7 @@ impl<W> RoomMachine<W> {
         }
         match &mut self.loading {
             Loading::For { asked, late } if asked.len() + late.len() >= self.limits.room_readers_max => {
-                vec![RoomEffect::TurnAway(reader, self.limits.room_readers_max)]
+                vec![RoomEffect::Refuse(reader, self.limits.room_readers_max)]
             }
             Loading::For { late, .. } => {
                 late.push((wanted, reader));
@@ -243,11 +243,11 @@ impl<W> RoomMachine<W> {
 
     /// `None`: the reader waits for a read in progress.
     fn read_off_the_thread(&mut self, wanted: PageRequest, reader: W) -> Option<RoomEffect<W>> {
-        match self.shared_reads.board(wanted, reader) {
+        match self.shared_reads.join(wanted, reader) {
             ReadJoined::Read(key, wanted, reader) => Some(RoomEffect::ReadForAll(key, reader, wanted)),
             ReadJoined::ReadAlone(reader, wanted) => Some(RoomEffect::ReadFor(reader, wanted)),
             ReadJoined::Waits => None,
-            ReadJoined::Full(reader) => Some(RoomEffect::TurnAway(reader, self.limits.room_readers_max)),
+            ReadJoined::Full(reader) => Some(RoomEffect::Refuse(reader, self.limits.room_readers_max)),
         }
     }
 

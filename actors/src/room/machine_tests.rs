@@ -170,7 +170,7 @@ fn who_tries_to_enter_again_and_again_does_not_shut_the_door() {
 fn readers_beyond_the_limit_are_turned_away_and_a_failed_load_leaves_each_to_its_own_read() {
     let mut machine = machine(ActorOptions { room_readers_max: 1, ..ActorOptions::default() });
     machine.read(newest(5, 1), 1);
-    assert_eq!(machine.read(newest(5, 1), 2), [RoomEffect::TurnAway(2, 1)]);
+    assert_eq!(machine.read(newest(5, 1), 2), [RoomEffect::Refuse(2, 1)]);
     assert!(matches!(machine.load_failed()[..], [RoomEffect::ReadForAll(_, 1, _)]));
     assert_eq!(machine.read(newest(5, 1), 3), [RoomEffect::Load { events_max: 200 }]);
 }
@@ -221,7 +221,7 @@ fn a_load_that_lacks_what_its_reader_knows_of_is_not_asked_for_again() {
 }
 
 #[test]
-fn an_event_that_is_not_kept_still_counts_as_heard_of() {
+fn an_event_that_is_not_kept_still_counts_as_known() {
     let mut tail = NewestEvents::new(200, TailBudget::new(0));
     log(3).into_iter().for_each(|event| tail.push(event));
     assert_eq!(tail.last_seq(), 3);
@@ -249,7 +249,7 @@ fn pages() -> impl Strategy<Value = LogPage> {
 
 proptest! {
     #[test]
-    fn a_tail_answers_like_the_log_or_not_at_all(
+    fn a_tail_responds_like_the_log_or_not_at_all(
         length in 1..50_u32,
         known in 0..50_u32,
         page in pages(),

@@ -17,10 +17,10 @@ use crate::signals::typing::Typing;
 
 /// A message to a room actor.
 pub(crate) enum RoomMessage {
-    /// From the service, through the shard's router: a command for the room. The cluster answers it, or the
+    /// From the service, through the shard's router: a command for the room. The cluster responds, or the
     /// actor at once if it is refused.
     Submit(Submit),
-    /// From the service, through the shard's router: a typing notice. Answered once it is forwarded or
+    /// From the service, through the shard's router: a typing notice. Gets a response once it is forwarded or
     /// refused.
     Typing(TypingNote),
     /// From the service, through the shard's router: a request for a page of the log.

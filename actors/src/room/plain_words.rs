@@ -25,14 +25,15 @@ impl PlainWordsCheck {
     /// the state machine decides: the room's commands must not wait for a read.
     pub(super) fn refusal(
         &mut self,
-        around: &ShardContext,
-        (room, user): (&RoomId, &UserId),
+        context: &ShardContext,
+        room: &RoomId,
+        user: &UserId,
         op: &RoomOp,
     ) -> Option<Refusal> {
         if self.is_room_plain || !has_plain_words(op) {
             return None;
         }
-        let reader = around.cluster.reader_now(around.shard).ok()?;
+        let reader = context.cluster.reader_now(context.shard).ok()?;
         let secrecy = reader.secrecy(room, user).now_or_never()?.ok()??;
         // The system sends to any room. Other outsiders must not learn that it exists.
         let is_system = user.is_server() && matches!(op, RoomOp::Send { .. });

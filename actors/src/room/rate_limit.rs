@@ -1,7 +1,7 @@
 //! Admits requests at a rate, with a burst after a pause: the generic cell rate algorithm, which needs one number
 //! (ITU-T I.371, "virtual scheduling"). Pure. It limits sends, joins, pages read to catch up, and WebSocket handshakes.
 //!
-//! With a [`RateLimiter`], a request that comes too early is told when to retry, each one later than the one before, at
+//! With a [`RateLimiter`], a request that comes too early gets a time to retry, each one later than the one before, at
 //! the same rate. So deferred requests do not come back together, and are admitted then as long as no new ones come. No
 //! state is kept for each of them.
 
@@ -52,7 +52,7 @@ impl Bucket {
         self.due_us <= now_us
     }
 
-    /// Returns the microseconds until the request's turn, as an error if they are more than it can wait.
+    /// Returns the microseconds until the request is admitted, as an error if they are more than it can wait.
     fn take(&mut self, rate: SendRate, wait_us_max: u128, now_us: u64) -> Result<u64, u64> {
         let slack_us = interval_us(rate) * u64::from(rate.burst.max(1) - 1);
         let wait_us = self.due_us.saturating_sub(now_us + slack_us);
@@ -65,7 +65,7 @@ impl Bucket {
 }
 
 impl RateLimiter {
-    /// Handles a request that can wait up to `wait_max` for its turn. With a rate of 0 all are admitted.
+    /// Handles a request that can wait up to `wait_max`. With a rate of 0 all are admitted.
     pub fn decide(&mut self, rate: SendRate, wait_max: Duration, now_us: u64) -> RateDecision {
         if rate.per_second == 0 {
             return RateDecision::Now;
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_put_off_is_told_a_time_of_their_own() {
+    fn who_is_put_off_gets_a_time_of_their_own() {
         let mut limiter = RateLimiter::default();
         for _ in 0..10 {
             assert_eq!(limiter.admit(LIMITS, 0), Ok(()));
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn all_are_inside_once_the_rate_allows_if_they_come_when_they_were_told() {
+    fn all_are_inside_once_the_rate_allows_if_they_come_when_they_should() {
         let mut limiter = RateLimiter::default();
         let mut waiting: Vec<u64> = vec![0; 500];
         let (mut inside, mut asked, mut last_us) = (0, 0, 0);

@@ -75,7 +75,7 @@ impl<W> SharedReads<W> {
     }
 
     /// A reader wants a page.
-    pub(super) fn board(&mut self, wanted: PageRequest, reader: W) -> ReadJoined<W> {
+    pub(super) fn join(&mut self, wanted: PageRequest, reader: W) -> ReadJoined<W> {
         let key = PageKey::of(&wanted);
         let (full, all_taken) = (self.waiting >= self.waiting_max, self.flights.len() >= FLIGHTS_MAX);
         match self.flights.get_mut(&key) {
@@ -132,21 +132,21 @@ mod tests {
     #[test]
     fn a_page_is_read_once_for_all_who_know_no_more() {
         let mut flights = SharedReads::new(100);
-        let ReadJoined::Read(key, _, "first") = flights.board(wanted(40, 90), "first") else { panic!() };
+        let ReadJoined::Read(key, _, "first") = flights.join(wanted(40, 90), "first") else { panic!() };
         for reader in ["second", "third"] {
-            assert_eq!(flights.board(wanted(40, 90), reader), ReadJoined::Waits);
+            assert_eq!(flights.join(wanted(40, 90), reader), ReadJoined::Waits);
         }
-        assert!(matches!(flights.board(wanted(41, 90), "other page"), ReadJoined::Read(..)));
+        assert!(matches!(flights.join(wanted(41, 90), "other page"), ReadJoined::Read(..)));
         assert_eq!(flights.landed(key), ReadDone { served: vec!["second", "third"], again: None });
-        assert!(matches!(flights.board(wanted(40, 90), "later"), ReadJoined::Read(..)), "it was not kept");
+        assert!(matches!(flights.join(wanted(40, 90), "later"), ReadJoined::Read(..)), "it was not kept");
     }
 
     #[test]
     fn who_knows_more_waits_for_one_read_that_shows_it_to_all_of_them() {
         let mut flights = SharedReads::new(100);
-        let ReadJoined::Read(key, ..) = flights.board(wanted(40, 90), 1) else { panic!() };
+        let ReadJoined::Read(key, ..) = flights.join(wanted(40, 90), 1) else { panic!() };
         for (reader, at_least) in [(2, 91), (3, 93), (4, 92), (5, 90)] {
-            assert_eq!(flights.board(wanted(40, at_least), reader), ReadJoined::Waits);
+            assert_eq!(flights.join(wanted(40, at_least), reader), ReadJoined::Waits);
         }
         let landed = flights.landed(key);
         assert_eq!((landed.served, landed.again), (vec![5], Some((key, wanted(40, 93), 3))));
@@ -158,16 +158,16 @@ mod tests {
     #[test]
     fn no_more_wait_than_may() {
         let mut flights = SharedReads::new(2);
-        let ReadJoined::Read(key, ..) = flights.board(wanted(40, 9), 0) else { panic!() };
-        assert_eq!(flights.board(wanted(40, 9), 1), ReadJoined::Waits);
-        assert_eq!(flights.board(wanted(40, 10), 2), ReadJoined::Waits);
-        assert_eq!(flights.board(wanted(40, 9), 3), ReadJoined::Full(3));
+        let ReadJoined::Read(key, ..) = flights.join(wanted(40, 9), 0) else { panic!() };
+        assert_eq!(flights.join(wanted(40, 9), 1), ReadJoined::Waits);
+        assert_eq!(flights.join(wanted(40, 10), 2), ReadJoined::Waits);
+        assert_eq!(flights.join(wanted(40, 9), 3), ReadJoined::Full(3));
         flights.landed(key);
-        assert_eq!(flights.board(wanted(40, 9), 4), ReadJoined::Waits);
+        assert_eq!(flights.join(wanted(40, 9), 4), ReadJoined::Waits);
         flights.landed(key);
         for page in 0..FLIGHTS_MAX as u64 {
-            assert!(matches!(flights.board(wanted(100 + page, 9), 5), ReadJoined::Read(..)));
+            assert!(matches!(flights.join(wanted(100 + page, 9), 5), ReadJoined::Read(..)));
         }
-        assert!(matches!(flights.board(wanted(300, 9), 6), ReadJoined::ReadAlone(6, _)));
+        assert!(matches!(flights.join(wanted(300, 9), 6), ReadJoined::ReadAlone(6, _)));
     }
 }

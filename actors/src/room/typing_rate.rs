@@ -48,7 +48,7 @@ mod tests {
     use crate::tests::fake_cluster::user;
 
     #[test]
-    fn one_user_is_told_to_wait_and_a_room_of_many_is_told_less() {
+    fn one_user_must_wait_and_a_room_of_many_gets_fewer_notices() {
         let rate = |per_second, burst| SendRate { per_second, burst };
         let options =
             TypingOptions { user_rate: rate(1, 2), room_rate: rate(1, 3), ..TypingOptions::default() };

@@ -1,4 +1,4 @@
-//! What the actors need of the cluster, as traits. [`Cluster`] implements them; tests use an in-memory fake.
+//! What the actors need of the cluster, as traits. [`madang_cluster::Cluster`] implements them; tests use an in-memory fake.
 
 mod adapter;
 mod observers;
@@ -11,7 +11,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::{
-    ClusterError, CommandAnswer, EventPage, FeedTopic, KnownShards, Leader, LogEnds, LogPage, OnAnswer,
+    ClusterError, CommandResponse, EventPage, FeedTopic, KnownShards, Leader, LogEnds, LogPage, OnResponse,
     PeerService, ServiceId,
 };
 use madang_model::Since;
@@ -42,10 +42,10 @@ pub(crate) const USER_READS_AT_ONCE: usize = 8;
 pub trait Proposer: Send + Sync + 'static {
     /// Enqueues a command, in the order of calls, and never waits. `then` gets the response, and must return at
     /// once.
-    fn submit(&self, shard: ShardId, op: Op, then: OnAnswer);
+    fn submit(&self, shard: ShardId, op: Op, then: OnResponse);
 
-    /// See [`Cluster::propose`]: the command follows a new leader, and a split.
-    fn propose(&self, shard: ShardId, op: Op) -> BoxFuture<'_, CommandAnswer>;
+    /// See [`madang_cluster::Cluster::propose`]: the command follows a new leader, and a split.
+    fn propose(&self, shard: ShardId, op: Op) -> BoxFuture<'_, CommandResponse>;
 }
 
 /// Reads one shard. Long reads do not block the runtime's threads.
@@ -218,12 +218,12 @@ pub trait ClusterPort: Proposer + PeerNodes {
     /// Reads what has been applied so far: at least what the shard's feed has shown on this node.
     fn reader_now(&self, shard: ShardId) -> Result<Arc<dyn ShardLog>, ClusterError>;
 
-    /// See [`Cluster::is_committing`].
+    /// See [`madang_cluster::Cluster::is_committing`].
     fn is_committing(&self, _shard: ShardId) -> bool {
         false
     }
 
-    /// See [`Cluster::lacks_majority`].
+    /// See [`madang_cluster::Cluster::lacks_majority`].
     fn lacks_majority(&self, _shard: ShardId) -> BoxFuture<'_, bool> {
         Box::pin(std::future::ready(false))
     }

@@ -2,7 +2,7 @@
 
 use madang_cluster::ClusterError;
 
-/// Why an actor did not answer a request. All of these are temporary.
+/// Why an actor did not carry out a request. All of these are temporary.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum ActorError {
     /// The room's rate limit is reached. Nothing was done.

@@ -40,7 +40,7 @@ pub struct ActorOptions {
     /// Bytes of cached events of all rooms of the node together.
     pub tails_bytes_max: usize,
     /// Commands of rooms that wait for a response at most. Each shard has its [`shard_share`]. On the leader they also need a
-    /// place in the shard's queue (`queue_commands_max`), which is the tighter limit with few shards.
+    /// permit of the shard's queue (`queue_commands_max`), which is the tighter limit with few shards.
     pub shard_commands_max: usize,
     /// Commands that other nodes have forwarded to this one and that wait for a response at most.
     pub shard_forwarded_max: usize,
@@ -51,7 +51,7 @@ pub struct ActorOptions {
     /// Reads of rooms that wait for a response at most. Each shard has its [`shard_share`].
     pub shard_reads_max: usize,
     /// How long a command waits for the cluster's response, and a reader for a page.
-    pub answer_timeout_ms: u64,
+    pub response_timeout_ms: u64,
     /// Batches of a shard's feed on their way to one actor at most.
     pub feed_batches_ahead_max: usize,
     /// Changes of users' room lists that wait to be delivered. Each shard has its [`shard_share`].
@@ -111,7 +111,7 @@ pub struct PresenceOptions {
     pub room_members_max: u64,
     /// Whether contacts get presence changes without sharing a room.
     pub to_contacts: OnOff,
-    /// Whether a data node does without the boards of shards for which it has no voter.
+    /// Whether a data node does without the tables of shards for which it has no voter.
     pub only_watched: OnOff,
 }
 
@@ -134,7 +134,7 @@ impl Default for ActorOptions {
             leader_queue_max: 32_768,
             leader_wait_ms: 2_000,
             shard_reads_max: 8_192,
-            answer_timeout_ms: 3_000,
+            response_timeout_ms: 3_000,
             feed_batches_ahead_max: 32,
             user_news_max: 32_768,
             restart_wait_ms_min: RestartBackoff::WAIT_MS_MIN,

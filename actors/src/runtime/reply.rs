@@ -5,7 +5,7 @@ use tokio::sync::oneshot;
 
 use crate::runtime::error::ActorError;
 
-/// Where one request is answered, once.
+/// Where the one response to a request goes.
 #[derive(Debug)]
 pub(crate) struct ReplyTo<T>(Option<oneshot::Sender<Result<T, ActorError>>>);
 
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_that_is_dropped_says_so() {
+    fn a_response_that_is_dropped_says_so() {
         let (response, mut receiver) = ReplyTo::<u8>::new();
         drop(response);
         assert!(matches!(receiver.try_recv(), Ok(Err(ActorError::Restarted))));

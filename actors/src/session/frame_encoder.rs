@@ -93,5 +93,5 @@ pub trait FrameEncoder: Send + Sync + 'static {
     fn unwatched(&self, room: &RoomId, why: WatchEnd) -> Bytes;
 
     /// `cursor`: everything up to these positions was sent.
-    fn cursor(&self, told: &Positions) -> Bytes;
+    fn cursor(&self, positions: &Positions) -> Bytes;
 }

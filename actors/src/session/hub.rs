@@ -7,7 +7,7 @@
 //! writes the queues to the sockets itself; what a socket does not take at once is left to the connection's
 //! driver. Frames of a room that wait together go to each session in one piece (`delivery`). Frames of one
 //! room keep their order. A session that joins gets everything that is delivered after its join. A hub never
-//! reads the log and never decides who is a member; `machine/membership.rs` follows what it is told of that.
+//! reads the log and never decides who is a member; `machine/membership.rs` follows the messages about that.
 //!
 //! A hub also tracks up to which feed positions its sessions have everything (`delivered_positions`), and
 //! every other second pushes them as a cursor to the sessions that got something since. A session that

@@ -1,6 +1,6 @@
 //! For how long this node believes that its sessions have not ended.
 //!
-//! A session ends in its user's shard, and a node that is cut off from that shard hears nothing of it. So the node holds a
+//! A session ends in its user's shard, and a node that is cut off from that shard learns nothing of it. So the node holds a
 //! lease for each shard. It begins at a time before which all ends of sessions were carried out here, and lasts
 //! [`SESSION_LEASE`]. Without it, that shard's users get no pushes, and their commands wait. A suspension of the machine ends
 //! all leases, since the clock that measures them stands still meanwhile.
@@ -15,7 +15,7 @@ use parking_lot::RwLock;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
-/// For how long after its end a session may still work on a node that has not heard of it.
+/// For how long after its end a session may still work on a node that has not learned of it.
 pub const SESSION_LEASE: Duration = Duration::from_secs(2);
 /// How long somebody waits for a lease that has expired: longer than an election takes.
 const RENEWED_WITHIN: Duration = Duration::from_secs(2);

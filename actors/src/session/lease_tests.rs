@@ -20,7 +20,7 @@ fn the_lease_of_a_quiet_shard_is_renewed_but_never_ahead_of_the_end_of_a_session
         let renew = async || {
             let now = Instant::now();
             cluster.complete_at.send_replace(Some(now));
-            // Looks between any two steps of the other tasks.
+            // Checks between any two steps of the other tasks.
             while leases.end(&jun) != Some(now + SESSION_LEASE) {
                 assert!(now.elapsed() < LIMIT, "the lease is not renewed");
                 yield_now().await;

@@ -10,7 +10,7 @@ mod coarse_time;
 mod direct_write;
 pub mod frame;
 mod queue;
-mod turn;
+mod request_batch;
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::fmt;
@@ -23,7 +23,7 @@ use bytes::Bytes;
 pub use coarse_time::CoarseTime;
 pub use direct_write::Direct;
 use queue::{Kept, Queue};
-use turn::TurnPhase;
+use request_batch::RequestBatchPhase;
 
 /// Frames in one vectored write at most.
 pub const BATCH_FRAMES_MAX: usize = 64;
@@ -106,10 +106,10 @@ struct OutboundState {
     waker: Cell<Option<Waker>>,
     direct: OnceCell<Weak<dyn Direct>>,
     phase: Cell<OutboundPhase>,
-    heard: Cell<CoarseTime>,
+    alive: Cell<CoarseTime>,
     /// When the client last sent a request or got a response.
     active: Cell<CoarseTime>,
-    turn: Cell<TurnPhase>,
+    request_batch: Cell<RequestBatchPhase>,
     /// Bytes that the client's commands in progress may bring to it.
     expected: Cell<u32>,
     holds_commands: Cell<bool>,
@@ -124,9 +124,9 @@ struct OutboundState {
 enum OutboundPhase {
     Open,
     /// Open. A close waits for the response to a command.
-    Answering,
+    Responding,
     /// Open. This close waits for the response to a command.
-    ClosingAfterAnswer(Close),
+    ClosingAfterResponse(Close),
     /// The close frame is the last one in the queue, or is written.
     Closing(Close),
     Gone,
@@ -143,9 +143,9 @@ impl Outbound {
             waker: Cell::new(None),
             direct: OnceCell::new(),
             phase: Cell::new(OutboundPhase::Open),
-            heard: Cell::new(CoarseTime::now()),
+            alive: Cell::new(CoarseTime::now()),
             active: Cell::new(CoarseTime::now()),
-            turn: Cell::new(TurnPhase::Outside),
+            request_batch: Cell::new(RequestBatchPhase::Outside),
             expected: Cell::new(0),
             holds_commands: Cell::new(false),
             spoke: Cell::new(false),
@@ -176,25 +176,25 @@ impl Outbound {
     /// its response comes first.
     pub fn hold_close(&self) {
         if self.0.phase.get() == OutboundPhase::Open {
-            self.0.phase.set(OutboundPhase::Answering);
+            self.0.phase.set(OutboundPhase::Responding);
         }
     }
 
     /// The response is queued.
     pub fn release_close(&self) {
         let phase = self.0.phase.get();
-        if matches!(phase, OutboundPhase::Answering | OutboundPhase::ClosingAfterAnswer(_)) {
+        if matches!(phase, OutboundPhase::Responding | OutboundPhase::ClosingAfterResponse(_)) {
             self.0.phase.set(OutboundPhase::Open);
         }
-        if let OutboundPhase::ClosingAfterAnswer(close) = phase {
+        if let OutboundPhase::ClosingAfterResponse(close) = phase {
             self.close_after_queue(close);
         }
     }
 
     /// Closes the connection after the queue is written. Only the first close counts.
     pub fn close_after_queue(&self, close: Close) {
-        if self.0.phase.get() == OutboundPhase::Answering {
-            self.0.phase.set(OutboundPhase::ClosingAfterAnswer(close));
+        if self.0.phase.get() == OutboundPhase::Responding {
+            self.0.phase.set(OutboundPhase::ClosingAfterResponse(close));
         }
         if self.0.phase.get() == OutboundPhase::Open {
             self.0.phase.set(OutboundPhase::Closing(close));
@@ -216,7 +216,7 @@ impl Outbound {
         }
     }
 
-    /// Closes the connection without waiting for the client, because others need its place or its memory. A client whose
+    /// Closes the connection without waiting for the client, because others need its permit or its memory. A client whose
     /// socket is full does not learn why.
     pub fn cut_off(&self, close: Close) {
         self.close_at_once(close);
@@ -255,7 +255,7 @@ impl Outbound {
 
     /// Whether the connection is closed, or only stays open for a response.
     pub fn is_ending(&self) -> bool {
-        !matches!(self.0.phase.get(), OutboundPhase::Open | OutboundPhase::Answering)
+        !matches!(self.0.phase.get(), OutboundPhase::Open | OutboundPhase::Responding)
     }
 
     /// Bytes that may be queued.
@@ -270,7 +270,7 @@ impl Outbound {
 
     /// When the client last showed that it is alive.
     pub fn last_alive(&self) -> CoarseTime {
-        self.0.heard.get()
+        self.0.alive.get()
     }
 
     /// Whether anything was queued since the last call.
@@ -357,7 +357,7 @@ impl Outbound {
 
     /// Records that the client is alive.
     pub fn mark_alive(&self, now: CoarseTime) {
-        self.0.heard.set(now);
+        self.0.alive.set(now);
     }
 
     /// The connection is gone: drops the queue and takes no more frames.

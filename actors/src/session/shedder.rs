@@ -1,4 +1,4 @@
-//! Measures the busy rooms ten times a second, sets what is shed in them, and tells their listeners.
+//! Measures the busy rooms ten times a second, sets what is shed in them, and notifies their listeners.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -12,7 +12,7 @@ use crate::session::frame_encoder::FrameEncoder;
 use crate::session::hub::{Deliver, DeliveryPace, Hubs, Receivers};
 use crate::session::shed::{BusyRooms, NodePressure, ShedChange, ShedStatus, ShedTable, WatchedRoom};
 
-/// The time between two looks.
+/// The time between two polls.
 const POLL_EVERY: Duration = Duration::from_millis(100);
 
 impl Drop for Shedder {
@@ -44,8 +44,8 @@ struct Shedder {
 
 impl Shedder {
     async fn run(self) {
-        self.levels.poll();
-        let (mut crowd, mut pressure, epoch) =
+        self.levels.start_counting();
+        let (mut busy_rooms, mut pressure, epoch) =
             (BusyRooms::default(), NodePressure::default(), Instant::now());
         let mut ticks = tokio::time::interval(POLL_EVERY);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -58,7 +58,7 @@ impl Shedder {
             let now_ms = u64::try_from(epoch.elapsed().as_millis()).unwrap_or(u64::MAX);
             let others_wait = self.levels.take_others_wait();
             let limits = pressure.poll(others_wait, &self.cluster.tuned().shed, now_ms);
-            let (changes, watched) = crowd.poll(self.levels.take_demands(), &limits, now_ms);
+            let (changes, watched) = busy_rooms.poll(self.levels.take_demands(), &limits, now_ms);
             self.levels.watch(watched.into_iter().map(|WatchedRoom { room, level, load }| {
                 (room, ShedStatus { level, deliveries_per_s: load })
             }));
@@ -68,7 +68,7 @@ impl Shedder {
 
     /// The table is set before the frame is sent: a session that enters in between gets it twice, not never.
     fn change(&self, ShedChange { room, level, taken, spread_ms }: ShedChange) {
-        tracing::info!(%room, level = level.map_or("none", |class| class.name()), "what a room is told changes");
+        tracing::info!(%room, level = level.map_or("none", |class| class.name()), "a room's shed level changes");
         self.counters.shed_changed();
         let frame = self.encoder.shed(&room, level, &taken.classes(), spread_ms);
         self.levels.set(room, taken, frame.clone());

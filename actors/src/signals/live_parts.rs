@@ -40,8 +40,8 @@ impl LivePartRelay {
     }
 
     /// Sends a part to all listeners of its room, and never waits. Order: as of calls.
-    pub fn tell(&self, part: &LivePart) {
-        self.0.tell(part);
+    pub fn broadcast(&self, part: &LivePart) {
+        self.0.broadcast(part);
     }
 }
 
@@ -90,14 +90,14 @@ mod tests {
             jun.join(ROOM);
             two.log(ROOM, &user("ci"), "before");
             let relay = first.actors.live_parts();
-            relay.tell(&part(0, "a", 1));
-            relay.tell(&part(1, "b", 2));
-            relay.tell(&part(2, "c", 2));
+            relay.broadcast(&part(0, "a", 1));
+            relay.broadcast(&part(1, "b", 2));
+            relay.broadcast(&part(2, "c", 2));
             let lines =
                 ["1 before\n", "part 0 a\n", "2 later\n", "part 1 b\n", "part 2 c\n"].map(String::from);
-            jun.hears(&lines[..2]).await;
+            jun.expect_lines(&lines[..2]).await;
             two.log(ROOM, &user("ci"), "later");
-            jun.hears(&lines).await;
+            jun.expect_lines(&lines).await;
             first.actors.stop().await;
             second.actors.stop().await;
         });

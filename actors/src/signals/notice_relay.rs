@@ -36,7 +36,7 @@ pub(crate) trait RelayedNotice: Clone + Serialize + DeserializeOwned + Send + Sy
 /// The relay of one kind of notice.
 pub(crate) struct NoticeRelay<N> {
     cluster: Arc<dyn ClusterPort>,
-    /// Tells the listeners on this node.
+    /// Delivers a notice to the listeners on this node.
     deliver_here: Box<dyn Fn(&N) + Send + Sync>,
     queues: Mutex<HashMap<u64, NodeQueue<N>>>,
 }
@@ -61,7 +61,7 @@ impl<N: RelayedNotice> NoticeRelay<N> {
     }
 
     /// Sends a notice to the listeners of all nodes. Order: as of calls.
-    pub(crate) fn tell(self: &Arc<Self>, notice: &N) {
+    pub(crate) fn broadcast(self: &Arc<Self>, notice: &N) {
         (self.deliver_here)(notice);
         let nodes = match notice.room() {
             Some(room) => self.cluster.nodes_listening_to(&FeedTopic::Room(room)),

@@ -1,4 +1,4 @@
-//! Tells those who probably show a user's profile that it has changed: the user's devices and contacts, and the members of
+//! Notifies those who probably show a user's profile that it has changed: the user's devices and contacts, and the members of
 //! the user's smaller rooms. The node that has run the change finds them, and relays one notice to all nodes.
 //!
 //! The push names only the user. So its order does not matter, and `profile` alone decides who sees what. It may be lost.
@@ -22,13 +22,13 @@ use crate::session::hub::{Hubs, Notice, NoticeTopic};
 use crate::session::shed::ShedClass;
 use crate::signals::notice_relay::{NoticeRelay, RelayedNotice};
 
-/// Larger rooms are not told, because each member would read the profile.
+/// Larger rooms are not notified, because each member would read the profile.
 const ROOM_MEMBERS_MAX: u64 = 200;
-/// Of a user's rooms, so many are told.
+/// Of a user's rooms, so many are notified.
 const ROOMS_MAX: usize = 2_000;
 /// Once so many users wait, the changes of others are dropped.
 const WAITING_USERS_MAX: usize = 10_000;
-/// The changes of a user within this time are told as one.
+/// The changes of a user within this time are announced as one.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// Announces changed profiles.
@@ -75,7 +75,7 @@ impl ProfileChanges {
     }
 
     /// A change of this user's profile is stored. It never waits.
-    pub fn tell(&self, user: &UserId) {
+    pub fn announce(&self, user: &UserId) {
         let mut waiting = self.waiting.lock();
         if waiting.len() < WAITING_USERS_MAX {
             waiting.insert(user.clone());
@@ -89,8 +89,8 @@ impl ProfileChanges {
             let users = std::mem::take(&mut *self.waiting.lock());
             for user in users {
                 match self.notice_of(user).await {
-                    Ok(notice) => self.relay.tell(&notice),
-                    Err(error) => tracing::debug!(%error, "nobody is told of a changed profile"),
+                    Ok(notice) => self.relay.broadcast(&notice),
+                    Err(error) => tracing::debug!(%error, "nobody is notified of a changed profile"),
                 }
                 tokio::task::yield_now().await;
             }

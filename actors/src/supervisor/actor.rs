@@ -164,13 +164,13 @@ impl SupervisorState {
                 id
             }
             Child::EventDispatcher(shard) => {
-                let Some(seats) = self.parts.dispatchers.of_shard(shard).cloned() else { return Ok(()) };
-                let arguments = self.dispatcher(shard, seats.clone());
+                let Some(dispatcher) = self.parts.dispatchers.of_shard(shard).cloned() else { return Ok(()) };
+                let arguments = self.dispatcher(shard, dispatcher.clone());
                 let (actor, _) =
                     EventDispatcher::spawn_linked(None, EventDispatcher, arguments, myself.get_cell())
                         .await?;
                 let id = actor.get_id();
-                seats.actor.open(actor);
+                dispatcher.actor.open(actor);
                 id
             }
         };
@@ -190,8 +190,8 @@ impl SupervisorState {
         match child {
             Child::Shard(shard) => self.parts.rooms.close_router(shard),
             Child::EventDispatcher(shard) => {
-                if let Some(seats) = self.parts.dispatchers.of_shard(shard) {
-                    seats.actor.close();
+                if let Some(dispatcher) = self.parts.dispatchers.of_shard(shard) {
+                    dispatcher.actor.close();
                 }
             }
         }
@@ -214,7 +214,7 @@ impl SupervisorState {
     fn dispatcher(
         &self,
         shard: ShardId,
-        seats: Arc<crate::feed::dispatcher::ShardDispatcher>,
+        dispatcher: Arc<crate::feed::dispatcher::ShardDispatcher>,
     ) -> DispatcherArguments {
         let parts = DispatcherParts {
             shard,
@@ -228,7 +228,7 @@ impl SupervisorState {
             sessions_per_user_max: self.parts.options.sessions_per_user_max,
         };
         DispatcherArguments {
-            dispatcher: seats,
+            dispatcher,
             parts,
             counters: self.parts.counters.clone(),
             options: self.parts.options.clone(),

@@ -19,7 +19,7 @@ fn send(number: usize) -> RoomOp {
 }
 
 #[test]
-fn sends_are_logged_once_in_order_and_heard_while_actors_fail() {
+fn sends_are_logged_once_in_order_and_received_while_actors_fail() {
     run(async {
         let dir = tempfile::tempdir().unwrap();
         let log = LogStore::open(&dir.path().join("log"), &LogOptions::default()).unwrap();
@@ -61,7 +61,7 @@ fn sends_are_logged_once_in_order_and_heard_while_actors_fail() {
         let whole = reader.events(&ROOM, LogPage::Newest, 1_000, usize::MAX).await.unwrap();
         let lines: Vec<_> =
             whole.events.iter().map(|event| format!("{} {}\n", event.seq, text_of(event))).collect();
-        jun.hears(&lines).await;
+        jun.expect_lines(&lines).await;
         for page in [LogPage::Newest, LogPage::Before(150), LogPage::After(170), LogPage::Around(100)] {
             let expected = reader.events(&ROOM, page, 50, 1 << 20).await.unwrap();
             assert_eq!(yard.history(ROOM, page, 50).await.unwrap(), expected);

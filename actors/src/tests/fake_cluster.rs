@@ -1,4 +1,4 @@
-//! An in-memory cluster for tests. It accepts every send at once. Tests can hold answers back, silence the
+//! An in-memory cluster for tests. It accepts every send at once. Tests can hold responses back, silence the
 //! feed, make reads fail, and set the leader. Several can be linked as nodes.
 
 mod peer_nodes;
@@ -11,8 +11,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, ready};
 use madang_cluster::{
-    ClusterError, CommandAnswer, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnd, LogEnds,
-    LogPage, OnAnswer, PeerService, ServiceId,
+    ClusterError, CommandResponse, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnd, LogEnds,
+    LogPage, OnResponse, PeerService, ServiceId,
 };
 use madang_model::id::{Cid, RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
@@ -40,7 +40,7 @@ const NOW_MS: u64 = 1_000_000;
 /// Batches that a feed keeps for a slow receiver.
 const FEED_BATCHES: usize = 64;
 
-type Waiting = (OnAnswer, Reply);
+type Waiting = (OnResponse, Reply);
 
 pub(crate) struct FakeCluster {
     me: Weak<Self>,
@@ -81,7 +81,7 @@ pub(crate) struct FakeCluster {
     pub(crate) joined: AtomicUsize,
     /// How many further commands are refused, undone, because this node does not lead any more.
     pub(crate) deposed: AtomicUsize,
-    /// Answers that are held back.
+    /// Responses that are held back.
     pub(crate) held: Mutex<Option<Vec<Waiting>>>,
     /// No event is published, as if the feed had skipped.
     pub(crate) silent: AtomicBool,
@@ -228,7 +228,7 @@ impl FakeCluster {
 }
 
 impl Proposer for FakeCluster {
-    fn submit(&self, _: ShardId, op: Op, then: OnAnswer) {
+    fn submit(&self, _: ShardId, op: Op, then: OnResponse) {
         let less_one = |left: usize| left.checked_sub(1);
         if self.deposed.try_update(Ordering::Relaxed, Ordering::Relaxed, less_one).is_ok() {
             return then(Err(ClusterError::NotLeader { leader: None }));
@@ -240,7 +240,7 @@ impl Proposer for FakeCluster {
         }
     }
 
-    fn propose(&self, _: ShardId, op: Op) -> BoxFuture<'_, CommandAnswer> {
+    fn propose(&self, _: ShardId, op: Op) -> BoxFuture<'_, CommandResponse> {
         Box::pin(ready(Ok(Ok(self.apply(op)))))
     }
 }

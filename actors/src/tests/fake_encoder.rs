@@ -128,7 +128,7 @@ impl FrameEncoder for Words {
         format!("size {members}\n").into()
     }
 
-    fn cursor(&self, told: &Positions) -> Bytes {
-        format!("told {}\n", told.of(ShardId(0))).into()
+    fn cursor(&self, positions: &Positions) -> Bytes {
+        format!("told {}\n", positions.of(ShardId(0))).into()
     }
 }

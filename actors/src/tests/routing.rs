@@ -18,7 +18,7 @@ use crate::tests::test_node::{TestNode, options, run};
 
 const ROOM: RoomId = RoomId([1; 16]);
 
-type Answers = Vec<oneshot::Receiver<Result<Outcome, ActorError>>>;
+type Responses = Vec<oneshot::Receiver<Result<Outcome, ActorError>>>;
 
 /// Two nodes. The second one leads all shards.
 struct Pair {
@@ -42,7 +42,7 @@ impl Pair {
         Self { here, there }
     }
 
-    fn submit(&self, numbers: std::ops::Range<usize>) -> Answers {
+    fn submit(&self, numbers: std::ops::Range<usize>) -> Responses {
         let text = |number| format!("m{number}");
         numbers
             .map(|number| self.here.0.actors.rooms().submit(ROOM, user("minji"), send(&text(number))))
@@ -71,7 +71,7 @@ async fn knows(yard: &TestNode, leads: Option<u64>) {
     tokio::time::timeout(Duration::from_secs(10), asked).await.expect("never known");
 }
 
-async fn all_decided(responses: Answers) {
+async fn all_decided(responses: Responses) {
     for response in responses {
         response.await.unwrap().unwrap().unwrap();
     }
@@ -166,20 +166,20 @@ fn a_send_that_meets_a_change_of_leader_is_submitted_again_unless_that_could_cha
 
         cluster.deposed.store(1, Ordering::Relaxed);
         let (overtaken, next) = (submit(ROOM, "minji", "overtaken"), submit(ROOM, "minji", "m0"));
-        next.answered().await.unwrap().unwrap();
-        assert!(is_undone(overtaken.answered().await));
+        next.wait().await.unwrap().unwrap();
+        assert!(is_undone(overtaken.wait().await));
 
         cluster.deposed.store(2, Ordering::Relaxed);
         let (first, too_early) = (submit(ROOM, "minji", "first"), submit(ROOM, "minji", "too early"));
-        assert!(is_undone(first.answered().await));
-        assert!(is_undone(too_early.answered().await));
+        assert!(is_undone(first.wait().await));
+        assert!(is_undone(too_early.wait().await));
 
         // Neither other people nor other rooms count.
         cluster.deposed.store(5, Ordering::Relaxed);
         let alone = submit(ROOM, "minji", "m1");
         let others = [submit(ROOM, "jun", "m2"), submit(RoomId([2; 16]), "minji", "elsewhere")];
         for command in std::iter::once(alone).chain(others) {
-            command.answered().await.unwrap().unwrap();
+            command.wait().await.unwrap().unwrap();
         }
         assert_eq!(cluster.texts(ROOM), texts(0..3));
         node.actors.stop().await;
@@ -189,7 +189,7 @@ fn a_send_that_meets_a_change_of_leader_is_submitted_again_unless_that_could_cha
 #[test]
 fn a_command_whose_client_is_gone_or_whose_time_is_over_is_not_decided_when_a_leader_comes() {
     run(async {
-        let limits = ActorOptions { leader_wait_ms: 60_000, answer_timeout_ms: 1_000, ..options() };
+        let limits = ActorOptions { leader_wait_ms: 60_000, response_timeout_ms: 1_000, ..options() };
         let cluster = FakeCluster::new(1);
         cluster.leader.send_replace(Leader::Unknown);
         let node = TestNode::start(cluster.clone(), limits).await;
@@ -231,7 +231,7 @@ fn nobody_waits_for_a_leader_longer_than_the_limit_and_no_more_than_may() {
 }
 
 #[test]
-fn forwarded_commands_have_places_of_their_own() {
+fn forwarded_commands_have_permits_of_their_own() {
     run(async {
         let pair = Pair::start(ActorOptions { shard_forwarded_max: 1, ..options() }).await;
         pair.there.1.hold();
@@ -246,7 +246,7 @@ fn forwarded_commands_have_places_of_their_own() {
 }
 
 #[test]
-fn a_command_under_way_is_answered_once_though_the_leader_changed() {
+fn a_command_under_way_gets_one_response_though_the_leader_changed() {
     run(async {
         let pair = Pair::start(options()).await;
         pair.there.1.hold();

@@ -26,7 +26,7 @@ fn lines(texts: &[&str]) -> Vec<String> {
 }
 
 #[test]
-fn listeners_of_both_halves_hear_everything_once_also_what_was_in_no_feed_of_the_new_shard() {
+fn listeners_of_both_halves_receive_everything_once_also_what_was_in_no_feed_of_the_new_shard() {
     run(async {
         let (node, cluster) = TestNode::fake(options()).await;
         let (kept, given, minji) = (room_in(FIRST_SHARD), room_in(CHILD), user("minji"));
@@ -37,19 +37,19 @@ fn listeners_of_both_halves_hear_everything_once_also_what_was_in_no_feed_of_the
         });
         for (room, listener) in [kept, given].into_iter().zip(&mut listeners) {
             node.insist(room, &minji, &send("before")).await;
-            listener.hears(&lines(&["before"])).await;
+            listener.expect_lines(&lines(&["before"])).await;
         }
         // The old shard logs this after the map has changed, so the new one's feed never has it.
         cluster.silent.store(true, Ordering::Relaxed);
         cluster.log(given, &minji, "between");
         cluster.silent.store(false, Ordering::Relaxed);
         cluster.known_shards().raise(2);
-        listeners[1].hears(&lines(&["before", "between"])).await;
+        listeners[1].expect_lines(&lines(&["before", "between"])).await;
         for room in [kept, given] {
             node.insist(room, &minji, &send("after")).await;
         }
-        listeners[0].hears(&lines(&["before", "after"])).await;
-        listeners[1].hears(&lines(&["before", "between", "after"])).await;
+        listeners[0].expect_lines(&lines(&["before", "after"])).await;
+        listeners[1].expect_lines(&lines(&["before", "between", "after"])).await;
         assert!(cluster.wanted.lock().contains(&CHILD));
         node.actors.stop().await;
     });
@@ -64,7 +64,8 @@ fn positions_of_the_old_shard_do_not_cover_what_the_new_one_has_not_delivered() 
         listener.join(kept);
         listener.join(given);
         cluster.log(given, &minji, "heard");
-        wait_until("the position is told", LIMIT, || node.dispatchers.reached().of(FIRST_SHARD) == 1).await;
+        wait_until("the position is reported", LIMIT, || node.dispatchers.reached().of(FIRST_SHARD) == 1)
+            .await;
         cluster.disk_hangs.store(true, Ordering::Relaxed);
         cluster.silent.store(true, Ordering::Relaxed);
         cluster.log(given, &minji, "not heard yet");

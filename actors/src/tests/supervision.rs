@@ -40,7 +40,7 @@ async fn sends_around(yard: &TestNode, fail: impl Fn()) -> Vec<String> {
     }
     let mut acked = Vec::new();
     for (text, response) in responses {
-        match response.await.expect("every command is answered") {
+        match response.await.expect("every command gets a response") {
             Ok(outcome) => {
                 outcome.unwrap();
                 acked.push(text);
@@ -68,7 +68,7 @@ fn an_actor_that_fails_is_replaced_and_nothing_acknowledged_is_lost() {
         assert_acked_are_logged_in_order(&cluster, &acked);
         assert!(acked.len() >= 20, "what was sent before the failure is acknowledged");
         yard.insist(ROOM, &user("minji"), &send("after")).await;
-        listener.hears(&lines(&cluster)).await;
+        listener.expect_lines(&lines(&cluster)).await;
         yard.actors.stop().await;
     });
 }
@@ -82,34 +82,34 @@ fn a_router_that_fails_is_replaced_and_nothing_acknowledged_is_lost() {
         let acked = sends_around(&yard, || yard.actors.rooms().fail_shard(FIRST_SHARD)).await;
         assert_acked_are_logged_in_order(&cluster, &acked);
         yard.insist(ROOM, &user("minji"), &send("after")).await;
-        listener.hears(&lines(&cluster)).await;
+        listener.expect_lines(&lines(&cluster)).await;
         yard.actors.stop().await;
     });
 }
 
 #[test]
-fn a_dispatcher_that_fails_is_replaced_and_listeners_hear_what_it_missed() {
+fn a_dispatcher_that_fails_is_replaced_and_listeners_receive_what_it_missed() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         let mut listener = yard.listener(&user("jun"), SESSION);
         listener.join(ROOM);
         yard.insist(ROOM, &user("minji"), &send("before")).await;
-        listener.hears(&lines(&cluster)).await;
+        listener.expect_lines(&lines(&cluster)).await;
         yard.dispatchers.fail(FIRST_SHARD);
         let acked = sends_around(&yard, || yard.dispatchers.fail(FIRST_SHARD)).await;
         assert_eq!(acked.len(), 60, "rooms do not depend on who listens");
         // Rooms that are registered while the dispatcher is down are not lost.
         let mut late = yard.listener(&user("late"), SessionId([8; 16]));
         late.join(RoomId([2; 16]));
-        listener.hears(&lines(&cluster)).await;
+        listener.expect_lines(&lines(&cluster)).await;
         cluster.log(RoomId([2; 16]), &user("minji"), "other");
-        late.hears(&["1 other\n".to_owned()]).await;
+        late.expect_lines(&["1 other\n".to_owned()]).await;
         yard.actors.stop().await;
     });
 }
 
 #[test]
-fn a_command_that_the_cluster_has_is_answered_though_its_router_failed() {
+fn a_command_that_the_cluster_has_gets_a_response_though_its_router_failed() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         cluster.hold();
@@ -156,7 +156,7 @@ fn a_feed_that_skips_is_healed_from_the_log() {
         listener.join(ROOM);
         let minji = user("minji");
         cluster.log(ROOM, &minji, "first");
-        listener.hears(&lines(&cluster)).await;
+        listener.expect_lines(&lines(&cluster)).await;
         // A gap in the middle.
         cluster.silent.store(true, Ordering::Relaxed);
         for number in 0..300 {
@@ -164,14 +164,14 @@ fn a_feed_that_skips_is_healed_from_the_log() {
         }
         cluster.silent.store(false, Ordering::Relaxed);
         cluster.log(ROOM, &minji, "loud");
-        listener.hears(&lines(&cluster)).await;
+        listener.expect_lines(&lines(&cluster)).await;
         let metrics = yard.actors.meter().read();
         assert!(metrics.heal_reads >= 1, "{metrics:?}");
         // More events at once than the feed keeps, and none after them.
         for number in 0..1_000 {
             cluster.log(ROOM, &minji, &format!("burst {number}"));
         }
-        listener.hears(&lines(&cluster)).await;
+        listener.expect_lines(&lines(&cluster)).await;
         let metrics = yard.actors.meter().read();
         assert!(metrics.feed_skips >= 1, "{metrics:?}");
         yard.actors.stop().await;
@@ -179,7 +179,7 @@ fn a_feed_that_skips_is_healed_from_the_log() {
 }
 
 #[test]
-fn who_reads_after_an_answer_finds_what_was_answered() {
+fn who_reads_after_a_response_finds_what_it_acknowledged() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         for number in 0..250 {
@@ -227,7 +227,7 @@ fn the_events_of_a_room_are_cached_only_from_its_first_reader_on() {
 #[test]
 fn a_reader_does_not_wait_longer_than_a_command_may() {
     run(async {
-        let (yard, cluster) = TestNode::fake(ActorOptions { answer_timeout_ms: 10, ..options() }).await;
+        let (yard, cluster) = TestNode::fake(ActorOptions { response_timeout_ms: 10, ..options() }).await;
         cluster.log(ROOM, &user("minji"), "one");
         cluster.disk_hangs.store(true, Ordering::Relaxed);
         let page = yard.history(ROOM, LogPage::Before(1), 50).await;
@@ -239,7 +239,7 @@ fn a_reader_does_not_wait_longer_than_a_command_may() {
 }
 
 #[test]
-fn commands_beyond_the_shards_places_are_refused_at_once() {
+fn commands_beyond_the_shards_permits_are_refused_at_once() {
     run(async {
         let (yard, cluster) = TestNode::fake(ActorOptions { shard_commands_max: 1, ..options() }).await;
         cluster.hold();
@@ -268,17 +268,17 @@ fn news_about_people_reach_their_sessions() {
             ShardEvent::UserRoom { user: jun.clone(), room: ROOM, state, pos: 1 }
         };
         cluster.publish(FIRST_SHARD, moved(Some(MemberState::Joined)));
-        wait_until("the room is shown", LIMIT, || listener.heard().contains("added jun\n2 first\n")).await;
+        wait_until("the room is shown", LIMIT, || listener.received().contains("added jun\n2 first\n")).await;
         cluster.log(ROOM, &minji, "heard");
-        wait_until("the room is heard", LIMIT, || listener.heard().contains("3 heard\n")).await;
+        wait_until("the room is heard", LIMIT, || listener.received().contains("3 heard\n")).await;
         let (user, room) = (jun.clone(), ROOM);
         cluster.publish(
             FIRST_SHARD,
             ShardEvent::Read { user, room, read_seq: 2, unread: 0, mentions: 0, unread_in_threads: 0 },
         );
-        wait_until("reading is heard", LIMIT, || listener.heard().contains("read 2 0\n")).await;
+        wait_until("reading is heard", LIMIT, || listener.received().contains("read 2 0\n")).await;
         cluster.publish(FIRST_SHARD, moved(None));
-        wait_until("the room is gone", LIMIT, || listener.heard().contains("removed\n")).await;
+        wait_until("the room is gone", LIMIT, || listener.received().contains("removed\n")).await;
         cluster.log(ROOM, &minji, "unheard");
         let user = jun.clone();
         cluster.publish(
@@ -287,7 +287,7 @@ fn news_about_people_reach_their_sessions() {
         );
         wait_until("the session is closed", LIMIT, || listener.outbound.closing() == Some(Close::REVOKED))
             .await;
-        assert!(!listener.heard().contains("unheard"));
+        assert!(!listener.received().contains("unheard"));
         yard.actors.stop().await;
     });
 }
@@ -305,11 +305,11 @@ fn news_about_people_that_is_no_longer_true_is_passed_over() {
         for (room, state, pos) in [(ROOM, joined, 0), (other, joined, 1), (last, None, 1)] {
             cluster.publish(FIRST_SHARD, ShardEvent::UserRoom { user: jun.clone(), room, state, pos });
         }
-        wait_until("all news is passed on", LIMIT, || listener.heard().ends_with("removed\n")).await;
+        wait_until("all news is passed on", LIMIT, || listener.received().ends_with("removed\n")).await;
         cluster.log(ROOM, &minji, "unheard");
         cluster.log(other, &minji, "heard");
-        wait_until("the other room is heard", LIMIT, || listener.heard().ends_with("1 heard\n")).await;
-        assert!(!listener.heard().contains("unheard"));
+        wait_until("the other room is heard", LIMIT, || listener.received().ends_with("1 heard\n")).await;
+        assert!(!listener.received().contains("unheard"));
         yard.actors.stop().await;
     });
 }
@@ -332,12 +332,12 @@ fn news_about_people_that_were_skipped_are_looked_up() {
         cluster.ended.lock().push(SessionId([8; 16]));
         yard.dispatchers.fail(FIRST_SHARD);
         wait_until("the session is closed", LIMIT, || ended.outbound.closing() == Some(Close::REVOKED)).await;
-        let told = |heard: &str| heard.contains("added jun\n") && heard.contains("removed\n");
-        wait_until("both changes are told", LIMIT, || told(stays.heard())).await;
+        let has_both = |text: &str| text.contains("added jun\n") && text.contains("removed\n");
+        wait_until("both changes are pushed", LIMIT, || has_both(stays.received())).await;
         cluster.log(left, &minji, "unheard");
         cluster.log(ROOM, &minji, "heard");
-        wait_until("the new room is heard", LIMIT, || stays.heard().ends_with("1 heard\n")).await;
-        assert!(!stays.heard().contains("unheard"));
+        wait_until("the new room is heard", LIMIT, || stays.received().ends_with("1 heard\n")).await;
+        assert!(!stays.received().contains("unheard"));
         // The next one ends because of a newer device.
         cluster.session_count.store(options().sessions_per_user_max, Ordering::Relaxed);
         cluster.ended.lock().push(SESSION);

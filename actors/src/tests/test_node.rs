@@ -31,7 +31,7 @@ pub(crate) struct Listener {
     pub(crate) outbound: Outbound,
     pub(crate) hub: LocalHub,
     pub(crate) key: SessionKey,
-    heard: String,
+    received: String,
 }
 
 pub(crate) fn options() -> ActorOptions {
@@ -71,7 +71,7 @@ impl TestNode {
     pub(crate) fn listener(&self, user: &UserId, session: SessionId) -> Listener {
         let (outbound, hub) = (Outbound::new(16 << 20), self.hubs.local());
         let key = hub.register(outbound.clone(), user.clone(), session).unwrap();
-        Listener { outbound, hub, key, heard: String::new() }
+        Listener { outbound, hub, key, received: String::new() }
     }
 
     /// A page of a room's log as of now.
@@ -106,24 +106,24 @@ impl Listener {
     }
 
     /// All frames so far.
-    pub(crate) fn heard(&mut self) -> &str {
-        let heard = &mut self.heard;
+    pub(crate) fn received(&mut self) -> &str {
+        let received = &mut self.received;
         let mut take = || {
             self.outbound.write_batch(|slices| {
                 let bytes: Vec<u8> = slices.iter().flat_map(|slice| slice.to_vec()).collect();
-                heard.push_str(std::str::from_utf8(&bytes).unwrap_or("(closed)"));
+                received.push_str(std::str::from_utf8(&bytes).unwrap_or("(closed)"));
                 Ok::<_, Infallible>(bytes.len())
             })
         };
         while take().is_some() {}
-        &self.heard
+        &self.received
     }
 
     /// Waits until all of these lines have arrived, and checks that nothing else has.
-    pub(crate) async fn hears(&mut self, lines: &[String]) {
+    pub(crate) async fn expect_lines(&mut self, lines: &[String]) {
         let expected = lines.concat();
-        wait_until("all is heard", LIMIT, || self.heard().len() >= expected.len()).await;
-        assert_eq!(self.heard, expected);
+        wait_until("all is received", LIMIT, || self.received().len() >= expected.len()).await;
+        assert_eq!(self.received, expected);
     }
 }
 

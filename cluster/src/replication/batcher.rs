@@ -19,11 +19,11 @@ use crate::replication::metrics::CommandCounters;
 use crate::replication::raft::{EXTRA_AFTER, EXTRA_MAX, RaftGroup};
 
 /// The answer to a submitted command.
-pub type CommandAnswer = Result<Outcome, ClusterError>;
+pub type CommandResponse = Result<Outcome, ClusterError>;
 
 /// Called with the answer, on a thread of the runtime, so it must return at once. Dropped without a call when
 /// the shard stops.
-pub type OnAnswer = Box<dyn FnOnce(CommandAnswer) + Send>;
+pub type OnResponse = Box<dyn FnOnce(CommandResponse) + Send>;
 
 /// A waiting command, and the callback for its answer.
 struct Pending {
@@ -34,7 +34,7 @@ struct Pending {
 /// Waits for the answer to one command.
 struct Waiter {
     ticket: TurnTicket,
-    then: OnAnswer,
+    then: OnResponse,
 }
 
 /// The queue in front of one group.
@@ -91,7 +91,7 @@ impl Batcher {
     }
 
     /// Enqueues a command. If that is impossible, `then` gets the error at once.
-    pub(crate) fn submit(&self, command: Command, then: OnAnswer) {
+    pub(crate) fn submit(&self, command: Command, then: OnResponse) {
         let error = match self.queue.try_reserve() {
             Ok(place) => {
                 self.counters.submitted(&command.op);
@@ -108,7 +108,7 @@ impl Batcher {
 
     /// Enqueues a command and returns the receiver of its answer. If the receiver is dropped, the command is
     /// carried out nevertheless.
-    pub(crate) fn ask(&self, command: Command) -> oneshot::Receiver<CommandAnswer> {
+    pub(crate) fn ask(&self, command: Command) -> oneshot::Receiver<CommandResponse> {
         let (answer, receiver) = oneshot::channel();
         // The receiver may have been dropped.
         self.submit(command, Box::new(move |outcome| drop(answer.send(outcome))));
@@ -182,7 +182,7 @@ fn fill(
 }
 
 fn give(answers: Vec<Waiter>, outcomes: Result<Vec<Outcome>, ClusterError>, counters: &CommandCounters) {
-    let give = |Waiter { ticket, then }: Waiter, answer: CommandAnswer| {
+    let give = |Waiter { ticket, then }: Waiter, answer: CommandResponse| {
         // First, or the caller's next command would seem to have come beside this one.
         drop(ticket);
         counters.answered(&answer);

@@ -8,7 +8,7 @@ use madang_model::row::Effect;
 use madang_rules::command::Op;
 
 use crate::error::ClusterError;
-use crate::replication::batcher::CommandAnswer;
+use crate::replication::batcher::CommandResponse;
 use crate::replication::raft::GroupProgress;
 
 /// The reserved room of the writes with which nodes check that a shard works.
@@ -146,7 +146,7 @@ impl CommandCounters {
         add(&self.entries);
     }
 
-    pub(crate) fn answered(&self, answer: &CommandAnswer) {
+    pub(crate) fn answered(&self, answer: &CommandResponse) {
         match answer {
             Ok(Ok(_)) => {}
             Ok(Err(_)) => add(&self.refusals),

@@ -404,7 +404,7 @@ impl Service {
         let [before, after] =
             [before, after].map(|row| row.map(|row| (row.display_name, row.picture, row.custom)));
         if before != after {
-            self.0.profile_changes.tell(user);
+            self.0.profile_changes.announce(user);
         }
         Ok(())
     }
@@ -431,7 +431,7 @@ impl Service {
             return Err(ServiceError::WrongCode);
         }
         if ends_sessions {
-            self.0.session_ends.tell_all_nodes(user).await;
+            self.0.session_ends.close_on_all_nodes(user).await;
         }
         if let Reply::Done { outbox } = reply {
             splits::settle(&self.0.cluster, shard, self.0.cluster.slots().of_user(user), &outbox).await;

@@ -150,8 +150,8 @@ where
         this.wire.outbound().register(cx);
         let Ok(flushed) = this.wire.flush(cx) else {
             // A client may send a request and hang up.
-            if this.wire.outbound().waits_for_turn() {
-                this.wire.outbound().begin_turn(CoarseTime::now());
+            if this.wire.outbound().waits_for_request_batch() {
+                this.wire.outbound().begin_request_batch(CoarseTime::now());
                 this.poll_session(cx);
             }
             return Poll::Ready(());

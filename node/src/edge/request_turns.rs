@@ -69,7 +69,7 @@ impl ThreadTurns {
         Rc::new(Self { length, load, listener, waiting, taken, is_running })
     }
 
-    /// So many bytes were read from a connection. [`Outbound::waits_for_turn`] then says whether they wait.
+    /// So many bytes were read from a connection. [`Outbound::waits_for_request_batch`] then says whether they wait.
     pub(super) fn arrived(self: &Rc<Self>, connection: &Outbound, bytes: usize, now: CoarseTime) {
         let waits = bytes > PING_BYTES
             && connection.request_arrived(now)
@@ -77,7 +77,7 @@ impl ThreadTurns {
         if !waits {
             return;
         }
-        connection.wait_for_turn();
+        connection.wait_for_request_batch();
         self.waiting.borrow_mut().push(connection.clone());
         if self.waiting.borrow().len() >= WAITING_MAX {
             self.take_waiting();
@@ -91,7 +91,7 @@ impl ThreadTurns {
     async fn run(self: Rc<Self>) {
         while self.is_running.get() {
             tokio::time::sleep(until_next_turn(self.length)).await;
-            self.taken.borrow_mut().drain(..).for_each(|connection| connection.end_turn());
+            self.taken.borrow_mut().drain(..).for_each(|connection| connection.end_request_batch());
             self.take_waiting();
             self.is_running.set(!self.taken.borrow().is_empty());
             if let Some(TurnListener(tell)) = self.listener.as_ref().filter(|_| self.is_running.get()) {
@@ -102,7 +102,7 @@ impl ThreadTurns {
 
     fn take_waiting(&self) {
         let (now, mut waiting) = (CoarseTime::now(), self.waiting.borrow_mut());
-        waiting.iter().for_each(|connection| connection.begin_turn(now));
+        waiting.iter().for_each(|connection| connection.begin_request_batch(now));
         self.taken.borrow_mut().append(&mut waiting);
     }
 }

@@ -108,7 +108,7 @@ impl WebSocketIo {
             self.outbound.mark_alive(now);
             self.thread.turns.arrived(&self.outbound, inbound.rest.len(), now);
         }
-        if self.outbound.waits_for_turn() {
+        if self.outbound.waits_for_request_batch() {
             // The turn wakes the driver.
             return Poll::Pending;
         }

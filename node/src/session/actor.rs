@@ -326,7 +326,7 @@ impl SessionShared {
             if let Some(room) = outcome.as_ref().ok().and_then(|response| response.summary().entered)
                 && let Some((hub, key)) = live.with_registration(|hub, key| (hub.clone(), key))
             {
-                let _ = tokio::time::timeout(HEARD_WITHIN, hub.hears(key, room)).await;
+                let _ = tokio::time::timeout(HEARD_WITHIN, hub.wait_for_room(key, room)).await;
             }
             if echo.is_some_and(|echo| echo.waits) {
                 live.wait_until_read().await;

@@ -306,7 +306,7 @@ const LINKS: &[MetricRow<LinkMeters>] = &[
 const ACTORS: &[MetricRow<ActorMetrics>] = &[
     gauge("sessions", "Connections of signed-in sessions", |actors| number(actors.sessions)),
     gauge("users_online", "Users who are connected to this node", |actors| number(actors.users_online)),
-    gauge("rooms_active", "Rooms with an owner in memory", |actors| number(actors.rooms_active)),
+    gauge("rooms_active", "Rooms with an actor in memory", |actors| number(actors.rooms_active)),
     gauge("rooms_hot", "Hot rooms: those with more requests than the limits `heat.…`", |actors| {
         number(actors.heat.hot)
     }),

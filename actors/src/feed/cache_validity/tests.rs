@@ -207,7 +207,7 @@ fn the_dispatcher_feeds_the_page_and_drops_it_before_it_pushes_from_the_log() {
         listener.join(ROOM);
         cluster.log(ROOM, &minji, "m1");
         cluster.log(ROOM, &minji, "m2");
-        wait_until("the messages are pushed", LIMIT, || listener.heard().contains("m2")).await;
+        wait_until("the messages are pushed", LIMIT, || listener.received().contains("m2")).await;
         let is_cached = || match validity.newest_page(&jun, ROOM, 50, usize::MAX) {
             NewestPage::ToLoad(load) => {
                 load.finish(two_messages(ROOM));
@@ -221,7 +221,7 @@ fn the_dispatcher_feeds_the_page_and_drops_it_before_it_pushes_from_the_log() {
         cluster.log(ROOM, &minji, "m3");
         cluster.silent.store(false, Ordering::Relaxed);
         cluster.log(ROOM, &minji, "m4");
-        wait_until("the gap is healed", LIMIT, || listener.heard().contains("m4")).await;
+        wait_until("the gap is healed", LIMIT, || listener.received().contains("m4")).await;
         drop(begin_load(validity, ROOM));
 
         let stamp = validity.user_stamp(&jun).unwrap();

@@ -92,13 +92,13 @@ impl Actor for EventDispatcher {
         myself: ActorRef<DispatcherMessage>,
         arguments: DispatcherArguments,
     ) -> Result<DispatcherState, ActorProcessingErr> {
-        let DispatcherArguments { dispatcher: seats, parts, counters, options } = arguments;
+        let DispatcherArguments { dispatcher, parts, counters, options } = arguments;
         let feed = parts.cluster.feed(parts.shard)?;
         let complete_at = parts.cluster.feed_complete_at(parts.shard)?;
         let tasks = LinkedTasks::new(&*parts.cluster, myself.get_cell());
         let shards = parts.cluster.slots().shards();
         let news_max = shard_share(options.user_news_max, shards);
-        let people = UserEventTask::start(&tasks, parts.clone(), Arc::clone(&seats), news_max);
+        let user_events = UserEventTask::start(&tasks, parts.clone(), Arc::clone(&dispatcher), news_max);
         let read_pushes = ReadPushes::start(&tasks, parts.clone(), news_max);
         let ends = SessionEnds {
             cluster: Arc::clone(&parts.cluster),
@@ -113,18 +113,17 @@ impl Actor for EventDispatcher {
             shortcut.takes(&fed) || to.cast(DispatcherMessage::Fed(fed)).is_ok()
         });
         let feed = tasks.start("dispatcher's feed", feed);
-        let (reads, reach) =
-            (Arc::new(Semaphore::new(shard_share(READS_AT_ONCE, shards))), FeedProgress::default());
+        let reads = Arc::new(Semaphore::new(shard_share(READS_AT_ONCE, shards)));
         let (receipts, sizes) = (PendingReceipts::default(), ChangedCounts::default());
         let mut state = DispatcherState {
-            dispatcher: seats,
+            dispatcher,
             parts,
-            user_events: people,
+            user_events,
             read_pushes,
             lease,
             counters,
             reads,
-            progress: reach,
+            progress: FeedProgress::default(),
             interest: FeedInterest::default(),
             receipts,
             sizes,
@@ -197,7 +196,7 @@ impl Actor for EventDispatcher {
                 let mut sink = state.sink();
                 let table = state.dispatcher.table.lock();
                 for room in rooms {
-                    table.hubs(&room).for_each(|hub| sink.tell(hub, room, &frame));
+                    table.hubs(&room).for_each(|hub| sink.send_to_members(hub, room, &frame));
                 }
             }
             DispatcherMessage::SendBehind { room, after_seq, frame } => {
@@ -205,7 +204,7 @@ impl Actor for EventDispatcher {
                 return Ok(());
             }
             #[cfg(test)]
-            DispatcherMessage::Fail => panic!("told to fail"),
+            DispatcherMessage::Fail => panic!("a failure on purpose"),
         }
         state.send_early_frames();
         Ok(())
@@ -338,7 +337,7 @@ impl DispatcherState {
         }
         self.dispatcher.looked_up.notify_waiters();
         let Some(lookup) = lookup else { return };
-        match self.progress.looked(lookup, tails.pos) {
+        match self.progress.on_read(lookup, tails.pos) {
             LookupStep::Begun => self.look_up_rooms(lookup, myself),
             // Only now, so that the users' rows are at least as new as the position that was reached.
             LookupStep::All => self.user_events.catch_up(),
@@ -346,7 +345,7 @@ impl DispatcherState {
         }
     }
 
-    /// Tells the hubs how far the feed was delivered, behind all that was sent to them before. Returns whether they know it.
+    /// Sends the hubs how far the feed was delivered, behind all that was sent to them before. Returns whether they know it.
     fn send_progress(&self) -> bool {
         let healing = self.dispatcher.table.lock().healing();
         let Some(through) = self.progress.through(healing) else { return false };
@@ -384,7 +383,7 @@ impl DispatcherState {
         let (rooms, now) = (self.sizes.take(), self.reader_now());
         let (reads, myself) = (self.reads.clone(), myself.clone());
         tokio::spawn(async move {
-            let _turn = reads.acquire_owned().await;
+            let _permit = reads.acquire_owned().await;
             let mut sizes = Vec::with_capacity(rooms.len());
             if let Ok(now) = now {
                 for room in rooms {
@@ -407,7 +406,7 @@ impl DispatcherState {
         let table = self.dispatcher.table.lock();
         for (room, members) in sizes {
             let frame = self.parts.encoder.size(room, *members);
-            table.hubs(room).for_each(|hub| sink.tell(hub, *room, &frame));
+            table.hubs(room).for_each(|hub| sink.send_to_members(hub, *room, &frame));
         }
     }
 
@@ -446,7 +445,7 @@ impl DispatcherState {
                 self.counters.heal_read();
                 let (now, reads, myself) = (self.reader_now(), self.reads.clone(), myself.clone());
                 tokio::spawn(async move {
-                    let _turn = reads.acquire_owned().await;
+                    let _permit = reads.acquire_owned().await;
                     let page = match now {
                         Ok(now) => now.page(&room, LogPage::After(after), PAGE_EVENTS, bytes_max).await,
                         Err(error) => Err(error),
@@ -476,7 +475,7 @@ impl DispatcherState {
         rooms.retain(|room| !slots.has_grown() || slots.of_room(room) == self.parts.shard);
         let (now, reads, myself) = (self.reader_now(), self.reads.clone(), myself.clone());
         tokio::spawn(async move {
-            let _turn = reads.acquire_owned().await;
+            let _permit = reads.acquire_owned().await;
             let tails = match now {
                 Ok(now) => now.tails(rooms.clone()).await,
                 Err(error) => Err(error),

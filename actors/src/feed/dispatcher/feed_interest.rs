@@ -52,25 +52,24 @@ mod tests {
 
     #[test]
     fn a_feed_is_wanted_while_somebody_listens_and_a_little_longer() {
-        let (mut wanting, began) = (FeedInterest::default(), Instant::now());
-        let mut lookup =
-            |listeners, seconds| wanting.on_poll(listeners, began + Duration::from_secs(seconds));
-        assert_eq!(lookup(ListenerState::None, 0), None, "nobody has said yet that it is not");
-        assert_eq!(lookup(ListenerState::Some, 1), Some(FeedWish::Want));
-        assert_eq!(lookup(ListenerState::None, 2), None);
-        assert_eq!(lookup(ListenerState::None, 31), None);
-        assert_eq!(lookup(ListenerState::None, 32), Some(FeedWish::Forgo));
-        assert_eq!(lookup(ListenerState::None, 33), Some(FeedWish::Forgo));
-        assert_eq!(lookup(ListenerState::Some, 34), Some(FeedWish::Want));
+        let (mut interest, began) = (FeedInterest::default(), Instant::now());
+        let mut poll = |listeners, seconds| interest.on_poll(listeners, began + Duration::from_secs(seconds));
+        assert_eq!(poll(ListenerState::None, 0), None, "nobody has said yet that it is not");
+        assert_eq!(poll(ListenerState::Some, 1), Some(FeedWish::Want));
+        assert_eq!(poll(ListenerState::None, 2), None);
+        assert_eq!(poll(ListenerState::None, 31), None);
+        assert_eq!(poll(ListenerState::None, 32), Some(FeedWish::Forgo));
+        assert_eq!(poll(ListenerState::None, 33), Some(FeedWish::Forgo));
+        assert_eq!(poll(ListenerState::Some, 34), Some(FeedWish::Want));
     }
 
     #[test]
     fn who_comes_and_goes_keeps_it() {
-        let (mut wanting, began) = (FeedInterest::default(), Instant::now());
+        let (mut interest, began) = (FeedInterest::default(), Instant::now());
         for tick in 0..10 {
             let at = began + KEPT_FOR * tick;
-            assert_ne!(wanting.on_poll(ListenerState::None, at), Some(FeedWish::Forgo));
-            assert_eq!(wanting.on_poll(ListenerState::Some, at + KEPT_FOR / 2), Some(FeedWish::Want));
+            assert_ne!(interest.on_poll(ListenerState::None, at), Some(FeedWish::Forgo));
+            assert_eq!(interest.on_poll(ListenerState::Some, at + KEPT_FOR / 2), Some(FeedWish::Want));
         }
     }
 }

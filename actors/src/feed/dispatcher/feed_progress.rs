@@ -80,7 +80,7 @@ impl FeedProgress {
     }
 
     /// One read of a look-up is done and handled; the feed's position was `pos`.
-    pub(super) fn looked(&mut self, id: LookupId, pos: u64) -> LookupStep {
+    pub(super) fn on_read(&mut self, id: LookupId, pos: u64) -> LookupStep {
         let Some(lookup) = self.lookup.as_mut().filter(|lookup| lookup.id == id) else {
             return LookupStep::Part;
         };
@@ -113,75 +113,75 @@ mod tests {
 
     #[test]
     fn it_follows_the_feed() {
-        let mut reach = FeedProgress::default();
-        assert_eq!(reach.through(0), Some(0));
+        let mut progress = FeedProgress::default();
+        assert_eq!(progress.through(0), Some(0));
         for pos in [1, 2, 7] {
-            reach.received(pos);
+            progress.received(pos);
         }
-        assert_eq!(reach.through(0), Some(7));
+        assert_eq!(progress.through(0), Some(7));
     }
 
     #[test]
     fn an_incomplete_batch_counts_only_as_far_as_it_says() {
-        let mut reach = FeedProgress::default();
-        reach.begin_batch(&[ShardEvent::Incomplete { pos: 3 }]);
-        reach.received(7);
-        assert_eq!(reach.through(0), Some(3));
-        reach.begin_batch(&[ShardEvent::LeftOut { pos: 7 }]);
-        reach.received(7);
-        assert_eq!(reach.through(0), Some(7));
+        let mut progress = FeedProgress::default();
+        progress.begin_batch(&[ShardEvent::Incomplete { pos: 3 }]);
+        progress.received(7);
+        assert_eq!(progress.through(0), Some(3));
+        progress.begin_batch(&[ShardEvent::LeftOut { pos: 7 }]);
+        progress.received(7);
+        assert_eq!(progress.through(0), Some(7));
     }
 
     #[test]
     fn it_stays_while_a_room_is_healed() {
-        let mut reach = FeedProgress::default();
-        reach.received(7);
-        assert_eq!(reach.through(1), None);
-        reach.received(8);
-        assert_eq!(reach.through(2), None);
-        assert_eq!(reach.through(0), Some(8));
+        let mut progress = FeedProgress::default();
+        progress.received(7);
+        assert_eq!(progress.through(1), None);
+        progress.received(8);
+        assert_eq!(progress.through(2), None);
+        assert_eq!(progress.through(0), Some(8));
     }
 
     #[test]
     fn after_a_skip_it_stays_until_all_rooms_were_looked_up() {
-        let mut reach = FeedProgress::default();
-        reach.received(7);
-        let lookup = reach.skipped();
-        reach.received(20);
-        assert_eq!(reach.through(0), None);
-        assert_eq!(reach.looked(lookup, 30), LookupStep::Begun);
-        reach.counted(lookup, 2);
-        assert_eq!(reach.looked(lookup, 31), LookupStep::Part);
-        assert_eq!(reach.through(0), None);
-        assert_eq!(reach.looked(lookup, 33), LookupStep::All);
-        assert_eq!(reach.through(1), None, "what was found is being healed");
-        assert_eq!(reach.through(0), Some(30), "who began to listen later is owed nothing through there");
+        let mut progress = FeedProgress::default();
+        progress.received(7);
+        let lookup = progress.skipped();
+        progress.received(20);
+        assert_eq!(progress.through(0), None);
+        assert_eq!(progress.on_read(lookup, 30), LookupStep::Begun);
+        progress.counted(lookup, 2);
+        assert_eq!(progress.on_read(lookup, 31), LookupStep::Part);
+        assert_eq!(progress.through(0), None);
+        assert_eq!(progress.on_read(lookup, 33), LookupStep::All);
+        assert_eq!(progress.through(1), None, "what was found is being healed");
+        assert_eq!(progress.through(0), Some(30), "who began to listen later is owed nothing through there");
     }
 
     #[test]
     fn a_skip_during_a_lookup_begins_another() {
-        let mut reach = FeedProgress::default();
-        let first = reach.skipped();
-        assert_eq!(reach.looked(first, 8), LookupStep::Begun);
-        reach.counted(first, 1);
-        let second = reach.skipped();
-        assert_eq!(reach.looked(first, 9), LookupStep::Part);
-        reach.counted(first, 7);
-        assert_eq!(reach.through(0), None);
-        assert_eq!(reach.looked(second, 12), LookupStep::Begun);
-        reach.counted(second, 1);
-        assert_eq!(reach.looked(second, 13), LookupStep::All);
-        assert_eq!(reach.through(0), Some(12));
+        let mut progress = FeedProgress::default();
+        let first = progress.skipped();
+        assert_eq!(progress.on_read(first, 8), LookupStep::Begun);
+        progress.counted(first, 1);
+        let second = progress.skipped();
+        assert_eq!(progress.on_read(first, 9), LookupStep::Part);
+        progress.counted(first, 7);
+        assert_eq!(progress.through(0), None);
+        assert_eq!(progress.on_read(second, 12), LookupStep::Begun);
+        progress.counted(second, 1);
+        assert_eq!(progress.on_read(second, 13), LookupStep::All);
+        assert_eq!(progress.through(0), Some(12));
     }
 
     #[test]
     fn a_lookup_that_shows_less_than_was_received_takes_nothing_back() {
-        let mut reach = FeedProgress::default();
-        let lookup = reach.skipped();
-        reach.received(40);
-        reach.looked(lookup, 30);
-        reach.counted(lookup, 1);
-        reach.looked(lookup, 30);
-        assert_eq!(reach.through(0), Some(40));
+        let mut progress = FeedProgress::default();
+        let lookup = progress.skipped();
+        progress.received(40);
+        progress.on_read(lookup, 30);
+        progress.counted(lookup, 1);
+        progress.on_read(lookup, 30);
+        assert_eq!(progress.through(0), Some(40));
     }
 }

@@ -19,7 +19,14 @@ pub(super) struct HubSink<'a> {
     known: Arc<[HubRef]>,
     encoder: &'a dyn FrameEncoder,
     shard: ShardId,
-    last: Option<(RoomId, u64, EventShape, Bytes)>,
+    last: Option<EncodedEvent>,
+}
+
+struct EncodedEvent {
+    room: RoomId,
+    seq: u64,
+    shape: EventShape,
+    frame: Bytes,
 }
 
 /// What is sent for an event.
@@ -36,12 +43,12 @@ impl<'a> HubSink<'a> {
         Self { hubs, known: hubs.all(), encoder, shard, last: None }
     }
 
-    /// Sends a frame that is not logged. A full hub misses it.
-    pub(super) fn tell(&mut self, hub: HubId, room: RoomId, frame: &Bytes) {
+    /// Sends a frame that is not logged to the room's members. A full hub misses it.
+    pub(super) fn send_to_members(&mut self, hub: HubId, room: RoomId, frame: &Bytes) {
         self.send_to(Receivers::Members, hub, room, frame);
     }
 
-    /// Like [`Self::tell`], which sends only to members.
+    /// Sends a frame that is not logged to these receivers. A full hub misses it.
     pub(super) fn send_to(&mut self, to: Receivers, hub: HubId, room: RoomId, frame: &Bytes) {
         if let Some(hub) = self.hub(hub) {
             let _ = hub.try_deliver(Deliver {
@@ -74,15 +81,16 @@ impl<'a> HubSink<'a> {
 
     fn frame(&mut self, event: &RoomEvent, shape: EventShape) -> Bytes {
         match &self.last {
-            Some((room, seq, last, frame)) if *room == event.room && *seq == event.seq && *last == shape => {
-                frame.clone()
+            Some(last) if last.room == event.room && last.seq == event.seq && last.shape == shape => {
+                last.frame.clone()
             }
             _ => {
                 let frame = match shape {
                     EventShape::Whole => self.encoder.event(event),
                     EventShape::Head => self.encoder.head(&event.room, event.seq),
                 };
-                self.last = Some((event.room, event.seq, shape, frame.clone()));
+                self.last =
+                    Some(EncodedEvent { room: event.room, seq: event.seq, shape, frame: frame.clone() });
                 frame
             }
         }

@@ -122,17 +122,17 @@ impl EventDispatchers {
     pub fn listen(&self, hub: HubId, rooms: &[RoomId]) {
         let slots = self.slots();
         for (shard, rooms) in by_shard(slots, rooms) {
-            let Some(seats) = self.of_shard(shard) else { continue };
-            let unheard: Vec<RoomId> = {
-                let table = seats.table.lock();
+            let Some(dispatcher) = self.of_shard(shard) else { continue };
+            let new_rooms: Vec<RoomId> = {
+                let table = dispatcher.table.lock();
                 rooms.iter().filter(|room| !table.is_listened_to(room)).copied().collect()
             };
             // Read before the table is changed, because what is applied in between must count as new, and
             // without the lock. If the table changed meanwhile, it ignores the value or starts a little
             // earlier.
-            let heads = self.heads(shard, &unheard);
+            let heads = self.heads(shard, &new_rooms);
             let unknown: Vec<RoomId> = {
-                let Some(mut table) = self.table_by(slots, seats) else {
+                let Some(mut table) = self.table_by(slots, dispatcher) else {
                     self.listen(hub, &rooms);
                     continue;
                 };
@@ -151,7 +151,7 @@ impl EventDispatchers {
             };
             if !unknown.is_empty() {
                 // A dispatcher that is being restarted looks all rooms up anyway.
-                seats.actor.cast(DispatcherMessage::NewRooms(unknown));
+                dispatcher.actor.cast(DispatcherMessage::NewRooms(unknown));
             }
         }
     }
@@ -190,14 +190,14 @@ impl EventDispatchers {
         'by_newest_map: loop {
             let slots = self.slots();
             for (shard, mine) in by_shard(slots, rooms) {
-                let Some(seats) = self.of_shard(shard) else { continue };
+                let Some(dispatcher) = self.of_shard(shard) else { continue };
                 loop {
-                    let looked_up = seats.looked_up.notified();
+                    let looked_up = dispatcher.looked_up.notified();
                     tokio::pin!(looked_up);
                     // Enabled before the check, or a change in between would be missed.
                     looked_up.as_mut().enable();
                     let begun = self
-                        .table_by(slots, seats)
+                        .table_by(slots, dispatcher)
                         .map(|table| mine.iter().all(|room| table.has_begun(room)));
                     match begun {
                         Some(true) => break,
@@ -219,16 +219,16 @@ impl EventDispatchers {
     /// frames are dropped first.
     pub fn broadcast(&self, rooms: Vec<RoomId>, frame: &Bytes) {
         for (shard, rooms) in by_shard(self.slots(), &rooms) {
-            if let Some(seats) = self.of_shard(shard) {
-                seats.actor.cast(DispatcherMessage::Broadcast { rooms, frame: frame.clone() });
+            if let Some(dispatcher) = self.of_shard(shard) {
+                dispatcher.actor.cast(DispatcherMessage::Broadcast { rooms, frame: frame.clone() });
             }
         }
     }
 
     /// Sends a frame that is not logged to the room's listeners on this node, once they have the event `after_seq`.
     pub(crate) fn send_behind(&self, room: RoomId, after_seq: u64, frame: Bytes) {
-        if let Some(seats) = self.of_shard(self.slots().of_room(&room)) {
-            seats.actor.cast(DispatcherMessage::SendBehind { room, after_seq, frame });
+        if let Some(dispatcher) = self.of_shard(self.slots().of_room(&room)) {
+            dispatcher.actor.cast(DispatcherMessage::SendBehind { room, after_seq, frame });
         }
     }
 
@@ -302,7 +302,7 @@ impl Interest for EventDispatchers {
         self.0.validity.add_user(user);
         let shard = self.slots().of_user(user);
         // With the lock, for the same reason as in `listen`.
-        let _table = self.of_shard(shard).map(|seats| seats.table.lock());
+        let _table = self.of_shard(shard).map(|dispatcher| dispatcher.table.lock());
         self.0.cluster.want_feed(shard);
     }
 

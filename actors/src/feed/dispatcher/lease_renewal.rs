@@ -105,7 +105,10 @@ impl LeaseRenewal {
 
     /// The feed has brought all that was acknowledged before this time.
     pub(super) fn complete(&self, at: Instant) {
-        self.summary.send_modify(|summary| (summary.complete_at, summary.complete_as) = (Some(at), self.fed));
+        self.summary.send_modify(|summary| {
+            summary.complete_at = Some(at);
+            summary.complete_as = self.fed;
+        });
     }
 
     /// The feed may have skipped the end of a session.
@@ -113,7 +116,7 @@ impl LeaseRenewal {
         self.summary.send_modify(|summary| summary.skips += 1);
     }
 
-    /// The hubs were told to close a session.
+    /// The hubs were asked to close a session.
     pub(super) fn session_ended(&self) {
         self.summary.send_modify(|summary| summary.ended_sessions += 1);
     }

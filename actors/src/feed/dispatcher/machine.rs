@@ -1,7 +1,7 @@
 //! Tracks which hubs listen to which rooms and how far each has come, and decides what to read to heal a gap.
 //!
 //! No event waits in memory: while a room is being healed, its new events only move the target, and are read
-//! from the log in their turn.
+//! from the log afterwards.
 //!
 //! Invariant: a room does not begin with an event that the feed had already passed. A session may have it from the log, and
 //! recognises repeats only until the hub's positions cover them.
@@ -63,7 +63,7 @@ pub(super) enum Heal {
 #[derive(Debug, Default)]
 pub(super) struct DispatcherMachine {
     /// A tree, because the hash maps of all shards would grow at nearly the same number of rooms.
-    rooms: BTreeMap<RoomId, HeardRoom>,
+    rooms: BTreeMap<RoomId, ListenedRoom>,
     /// How many rooms are being healed.
     healing: usize,
     /// The feed was complete up to this position before the current batch.
@@ -73,7 +73,7 @@ pub(super) struct DispatcherMachine {
 }
 
 #[derive(Debug)]
-struct HeardRoom {
+struct ListenedRoom {
     listeners: Vec<ListeningHub>,
     state: ListenState,
     /// The newest seq known.
@@ -131,7 +131,7 @@ impl DispatcherMachine {
         let first_pos = self.next_pos;
         let entry = self.rooms.entry(room).or_insert_with(|| {
             let state = if head.is_some() { ListenState::Live } else { ListenState::Unknown { head } };
-            HeardRoom { listeners: Vec::new(), state, target: head.unwrap_or(0), first_pos, wait: None }
+            ListenedRoom { listeners: Vec::new(), state, target: head.unwrap_or(0), first_pos, wait: None }
         });
         if entry.listeners.iter().all(|listener| listener.hub != hub) {
             let passed = entry.listeners.iter().map(|listener| listener.delivered_seq).max();
@@ -175,7 +175,7 @@ impl DispatcherMachine {
     /// Takes out the rooms that a split has given to another shard. Its dispatcher looks them up when it starts.
     pub(super) fn split_off(&mut self, is_given: impl Fn(&RoomId) -> bool) -> Self {
         let (given, kept) = std::mem::take(&mut self.rooms).into_iter().partition(|(room, _)| is_given(room));
-        let of = |rooms: BTreeMap<RoomId, HeardRoom>| {
+        let of = |rooms: BTreeMap<RoomId, ListenedRoom>| {
             let healing = rooms.values().filter(|room| room.state == ListenState::Healing).count();
             Self { rooms, healing, ..Self::default() }
         };
@@ -268,7 +268,7 @@ impl DispatcherMachine {
     }
 
     /// The feed has come to these events. Returns their room, unless it is being healed.
-    fn extend(&mut self, run: EventRun) -> Option<&mut HeardRoom> {
+    fn extend(&mut self, run: EventRun) -> Option<&mut ListenedRoom> {
         let (room, before) = (self.rooms.get_mut(&run.room)?, run.after_seq);
         match room.state {
             ListenState::Unknown { head } => room.begin_at(head.map_or(before, |head| head.min(before))),
@@ -373,7 +373,7 @@ enum HubFull {
     No,
 }
 
-impl HeardRoom {
+impl ListenedRoom {
     /// Whether the feed has yet to show where listening began.
     fn awaits_first_event(&self) -> bool {
         matches!(self.state, ListenState::Unknown { .. } | ListenState::Offered { .. })
@@ -385,7 +385,7 @@ impl HeardRoom {
         self.state = ListenState::Live;
     }
 
-    /// The log begins with this event: retention has removed the earlier ones before somebody heard them.
+    /// The log begins with this event: retention has removed the earlier ones before a listener received them.
     fn begin_no_earlier_than(&mut self, first_seq: u64) {
         for listener in &mut self.listeners {
             listener.delivered_seq = listener.delivered_seq.max(first_seq.saturating_sub(1));

@@ -57,7 +57,7 @@ fn live() -> (DispatcherMachine, Hubs) {
 }
 
 #[test]
-fn events_go_to_those_who_hear_the_room_and_repeats_are_dropped() {
+fn events_go_to_those_who_receive_the_room_and_repeats_are_dropped() {
     let (mut machine, mut hubs) = live();
     for seq in [9, 10, 11, 11, 12] {
         assert_eq!(machine.fed(&at(seq), &mut hubs), None);
@@ -75,7 +75,7 @@ fn events_go_to_those_who_hear_the_room_and_repeats_are_dropped() {
 }
 
 #[test]
-fn what_is_applied_between_the_look_and_the_listening_is_healed_with_the_next_event() {
+fn what_is_applied_between_the_lookup_and_the_listening_is_healed_with_the_next_event() {
     let (mut machine, mut hubs) = live();
     assert_eq!(machine.fed(&at(12), &mut hubs), read(10));
     assert_eq!(machine.page(ROOM, &page(11..=12), &mut hubs), None);
@@ -83,7 +83,7 @@ fn what_is_applied_between_the_look_and_the_listening_is_healed_with_the_next_ev
 }
 
 #[test]
-fn who_missed_what_has_expired_meanwhile_hears_the_rest() {
+fn who_missed_what_has_expired_meanwhile_receives_the_rest() {
     let (mut machine, mut hubs) = live();
     assert_eq!(machine.fed(&at(52), &mut hubs), read(10));
     assert_eq!(machine.page(ROOM, &page(50..=52), &mut hubs), None);
@@ -91,7 +91,7 @@ fn who_missed_what_has_expired_meanwhile_hears_the_rest() {
 }
 
 #[test]
-fn a_room_that_could_not_be_looked_up_is_heard_from_its_next_event_on() {
+fn a_room_that_could_not_be_looked_up_is_received_from_its_next_event_on() {
     let (mut machine, mut hubs) = (DispatcherMachine::default(), Hubs::default());
     machine.add_listener(ONE, ROOM, None);
     assert_eq!(machine.retry(ROOM), None);
@@ -109,7 +109,7 @@ fn offered() -> (DispatcherMachine, Hubs) {
 }
 
 #[test]
-fn a_room_with_an_offered_head_is_heard_from_the_first_event_of_the_feed_on() {
+fn a_room_with_an_offered_head_is_received_from_the_first_event_of_the_feed_on() {
     let (mut machine, mut hubs) = offered();
     assert!(!machine.offer_head(&ROOM, 12) && !live().0.offer_head(&ROOM, 12));
     assert_eq!(machine.head(ROOM, 12), None);
@@ -128,7 +128,7 @@ fn after_a_skip_a_room_with_an_offered_head_misses_nothing_that_the_feed_had_not
 }
 
 #[test]
-fn what_is_applied_while_a_room_is_looked_up_is_heard_when_the_feed_brings_it() {
+fn what_is_applied_while_a_room_is_looked_up_is_received_when_the_feed_brings_it() {
     let (mut machine, mut hubs) = (DispatcherMachine::default(), Hubs::default());
     machine.add_listener(ONE, ROOM, None);
     // 10 and 11 were applied after listening began, but are not fed yet.
@@ -182,7 +182,7 @@ fn a_room_that_has_begun_takes_what_it_lacks_from_a_feed_that_goes_back() {
 }
 
 #[test]
-fn what_the_feed_passed_between_the_look_and_the_listening_is_not_delivered_later() {
+fn what_the_feed_passed_between_the_lookup_and_the_listening_is_not_delivered_later() {
     let (mut machine, mut hubs) = (DispatcherMachine::default(), Hubs::default());
     machine.fed(&at(11), &mut hubs);
     machine.add_listener(ONE, ROOM, Some(10));
@@ -203,7 +203,7 @@ fn a_hole_is_healed_from_the_log_while_later_events_wait_there() {
 }
 
 #[test]
-fn after_the_feed_skipped_all_rooms_are_looked_at() {
+fn after_the_feed_skipped_all_rooms_are_looked_up() {
     let (mut machine, mut hubs) = live();
     assert_eq!(machine.all_rooms(), [ROOM]);
     assert_eq!(machine.head(ROOM, 10), None, "nothing is missing");
@@ -293,7 +293,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
 
 proptest! {
     #[test]
-    fn whatever_happens_every_hub_hears_everything_once_in_order(steps in steps()) {
+    fn whatever_happens_every_hub_receives_everything_once_in_order(steps in steps()) {
         let (mut machine, mut hubs) = (DispatcherMachine::default(), Hubs::default());
         machine.add_listener(ONE, ROOM, Some(0));
         let (mut log, mut known) = (0_u64, 0_u64);

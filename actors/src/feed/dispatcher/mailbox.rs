@@ -44,9 +44,9 @@ pub(crate) enum DispatcherMessage {
         /// The delay if that fails again.
         wait_ms: u64,
     },
-    /// From a timer, once a second unless the shard is quiet: tell the hubs how far the feed was delivered.
+    /// From a timer, once a second unless the shard is quiet: send the hubs how far the feed was delivered.
     SendProgress,
-    /// From a hub whose session waits for an exact cursor: tell that at once. Repeats are harmless.
+    /// From a hub whose session waits for an exact cursor: send the progress at once. Repeats are harmless.
     SendReach,
     /// From a timer, a moment after the first receipt of a batch: send the batch to the listeners. Repeats
     /// are harmless.

@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_room_is_told_once_for_all_who_came() {
+    fn a_room_is_sent_once_for_all_who_came() {
         let mut sizes = ChangedCounts::default();
         let (one, two) = (RoomId([1; 16]), RoomId([2; 16]));
         assert_eq!(sizes.add(two), Gathered::First);

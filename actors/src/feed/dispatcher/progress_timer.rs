@@ -11,9 +11,9 @@ use tokio::time::{sleep, timeout};
 use super::mailbox::DispatcherMessage;
 use crate::runtime::linked_tasks::LinkedTasks;
 
-/// How often the hubs are told how far the feed was delivered.
+/// How often the hubs are sent how far the feed was delivered.
 const SOON: Duration = Duration::from_secs(1);
-/// How often a quiet dispatcher looks whether anybody still listens.
+/// How often a quiet dispatcher checks whether anybody still listens.
 const QUIET_EVERY: Duration = Duration::from_secs(10);
 
 /// Sends [`DispatcherMessage::SendProgress`] until it is dropped.

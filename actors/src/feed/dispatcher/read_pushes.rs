@@ -1,4 +1,4 @@
-//! Tells a user's devices what is unread after a read marker has changed. If something is, it has to be counted first,
+//! Sends a user's devices what is unread after a read marker has changed. If something is, it has to be counted first,
 //! which a task beside the dispatcher does: nothing else waits for that.
 
 use futures_util::{StreamExt, stream};

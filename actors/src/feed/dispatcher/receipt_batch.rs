@@ -56,7 +56,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_newest_receipt_of_a_member_is_told() {
+    fn only_the_newest_receipt_of_a_member_is_sent() {
         let (mut receipts, room) = (PendingReceipts::default(), RoomId([1; 16]));
         let minji = UserId::parse("minji").unwrap();
         assert_eq!(receipts.add(room, &minji, mark(1)), Gathered::First);
@@ -66,14 +66,14 @@ mod tests {
     }
 
     #[test]
-    fn more_members_than_there_may_be_are_not_told() {
+    fn more_members_than_there_may_be_are_not_notified() {
         let (mut receipts, room) = (PendingReceipts::default(), RoomId([1; 16]));
         for number in 0..WAITING_MAX + 10 {
             receipts.add(room, &UserId::parse(&format!("u{number}")).unwrap(), mark(1));
         }
         receipts.add(room, &UserId::parse("u0").unwrap(), mark(9));
-        let told: HashMap<_, _> = receipts.take().collect();
-        assert_eq!(told.len(), WAITING_MAX);
-        assert_eq!(told[&(room, UserId::parse("u0").unwrap())], mark(9));
+        let batch: HashMap<_, _> = receipts.take().collect();
+        assert_eq!(batch.len(), WAITING_MAX);
+        assert_eq!(batch[&(room, UserId::parse("u0").unwrap())], mark(9));
     }
 }

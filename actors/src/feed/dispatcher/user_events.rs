@@ -81,19 +81,13 @@ impl UserEventTask {
     pub(super) fn start(
         tasks: &LinkedTasks,
         parts: UserEventParts,
-        seats: Arc<ShardDispatcher>,
+        dispatcher: Arc<ShardDispatcher>,
         news_max: usize,
     ) -> Self {
         let (news, receiver) = mpsc::channel(news_max.max(1));
         let catch_up = Arc::new(CatchUp::default());
-        let task = Task { parts: parts.clone(), dispatcher: seats.clone(), catch_up: catch_up.clone() };
-        Self {
-            parts,
-            dispatcher: seats,
-            news,
-            catch_up,
-            _task: tasks.start("user events", task.run(receiver)),
-        }
+        let task = Task { parts: parts.clone(), dispatcher: dispatcher.clone(), catch_up: catch_up.clone() };
+        Self { parts, dispatcher, news, catch_up, _task: tasks.start("user events", task.run(receiver)) }
     }
 
     /// A user's room list changed. Order: a user's changes are sent in the order of these calls.
@@ -119,7 +113,7 @@ impl UserEventTask {
     }
 
     /// A user changed their presence settings on one device: the user's other devices and the presence home
-    /// are told.
+    /// are notified.
     pub(super) fn shows(&self, user: &UserId, row: &PresenceRow) {
         if self.parts.connected_users.is_here(user) {
             self.parts.hubs.deliver_user(user, None, &self.parts.encoder.my_presence(row));
@@ -235,7 +229,7 @@ impl Task {
         if !self.catch_up.due.load(Ordering::Acquire) {
             // First: the position does not hold for what a split has taken.
             let shards = self.parts.dispatchers.slots().shards();
-            // Stored before the hubs are listed: a hub that starts meanwhile reads it or is told.
+            // Stored before the hubs are listed: a hub that starts meanwhile reads it or is sent it.
             self.dispatcher.reached.fetch_max(through, Ordering::AcqRel);
             self.parts.hubs.reached(FeedPos { shard: self.parts.shard, pos: through }, shards);
         }
@@ -245,8 +239,8 @@ impl Task {
     async fn set_right(&self) {
         self.catch_up.is_running.store(true, Ordering::Release);
         if self.catch_up.due.swap(false, Ordering::AcqRel) {
-            let told = self.dispatcher.reached.load(Ordering::Acquire);
-            if let Err(error) = self.parts.catch_up(told).await {
+            let sent_pos = self.dispatcher.reached.load(Ordering::Acquire);
+            if let Err(error) = self.parts.catch_up(sent_pos).await {
                 tracing::warn!(shard = %self.parts.shard, %error, "cannot look people's rooms up; trying again");
                 self.catch_up.due.store(true, Ordering::Release);
             }
@@ -300,8 +294,8 @@ impl UserEventParts {
         }
     }
 
-    /// Has a user's sessions follow these entries of the room list. They are told of those that change which rooms they
-    /// hear, and of invitations and removals behind `news_after`.
+    /// Has a user's sessions follow these entries of the room list. They are notified of those that change which rooms they
+    /// receive, and of invitations and removals behind `news_after`.
     async fn follow(&self, user: &UserId, rows: Vec<(RoomId, UserRoomRow)>, news_after: u64) {
         let entries = rows.iter().map(|(room, row)| {
             let seat = if row.state == Some(MemberState::Joined) { RoomSeat::In } else { RoomSeat::Out };
@@ -311,14 +305,19 @@ impl UserEventParts {
         for (room, row) in rows {
             let is_news = row.state != Some(MemberState::Joined) && row.pos > news_after;
             if (is_news || changed.binary_search(&room).is_ok())
-                && let Err(error) = self.tell(user, room, &row).await
+                && let Err(error) = self.send_list_entry(user, room, &row).await
             {
                 return self.refuse(user, &error);
             }
         }
     }
 
-    async fn tell(&self, user: &UserId, room: RoomId, row: &UserRoomRow) -> Result<(), Unreadable> {
+    async fn send_list_entry(
+        &self,
+        user: &UserId,
+        room: RoomId,
+        row: &UserRoomRow,
+    ) -> Result<(), Unreadable> {
         let at = Some(FeedPos { shard: self.shard, pos: row.pos });
         match row.state {
             None => self.hubs.deliver_user(user, at, &self.encoder.room_removed(&room)),
@@ -349,15 +348,15 @@ impl UserEventParts {
     /// Closes the connections of a user to whom a change cannot be sent. They reconnect with cursors that do
     /// not cover the change.
     fn refuse(&self, user: &UserId, why: &Unreadable) {
-        tracing::warn!(%why, "a change of rooms cannot be told: closing its user's connections");
+        tracing::warn!(%why, "a change of rooms cannot be sent: closing its user's connections");
         for session in self.connected_users.sessions_of(user) {
             self.hubs.close_session(session, Close::INTERNAL);
         }
     }
 
-    /// Sends every connected user of the shard what was lost: changes after position `told`, and corrections
+    /// Sends every connected user of the shard what was lost: changes after position `sent_pos`, and corrections
     /// of the rooms that the hubs have for the user.
-    async fn catch_up(&self, told: u64) -> Result<(), ClusterError> {
+    async fn catch_up(&self, sent_pos: u64) -> Result<(), ClusterError> {
         let slots = self.dispatchers.slots();
         let connected = self.connected_users.users_where(|user| slots.of_user(user) == self.shard);
         let mut users: Vec<UserId> = connected.into_iter().map(|(user, _)| user).collect();
@@ -365,20 +364,20 @@ impl UserEventParts {
             let rows = self.cluster.reader_now(self.shard)?;
             let reads: Vec<_> = users
                 .chunks(USERS_PER_READ)
-                .map(|users| rows.users_with_changed_rooms(users.to_vec(), told))
+                .map(|users| rows.users_with_changed_rooms(users.to_vec(), sent_pos))
                 .collect();
             users = stream::iter(reads).buffer_unordered(USER_READS_AT_ONCE).try_concat().boxed().await?;
         }
-        let followed = users.into_iter().map(|user| self.catch_up_user(user, told));
+        let followed = users.into_iter().map(|user| self.catch_up_user(user, sent_pos));
         let results: Vec<_> =
             stream::iter(followed).buffer_unordered(FOLLOWED_AT_ONCE).collect().boxed().await;
         results.into_iter().collect()
     }
 
-    async fn catch_up_user(&self, user: UserId, told: u64) -> Result<(), ClusterError> {
+    async fn catch_up_user(&self, user: UserId, sent_pos: u64) -> Result<(), ClusterError> {
         let rooms = self.cluster.reader_now(self.shard)?.rooms_of(&user).await?;
         // Each session drops what was in the list when it opened.
-        self.follow(&user, rooms, told).await;
+        self.follow(&user, rooms, sent_pos).await;
         Ok(())
     }
 }

@@ -74,7 +74,7 @@ impl Crowds {
         self.0.tally.lock().take_reports(self.now_us() / 1_000)
     }
 
-    /// Takes a sum. Returns whether it tells a watcher on this node something new.
+    /// Takes a sum. Returns whether it has something new for a watcher on this node.
     pub(crate) fn take_sum(&self, sum: &CrowdSum) -> bool {
         self.0.tally.lock().take_sum(sum)
     }

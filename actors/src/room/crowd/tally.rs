@@ -92,7 +92,7 @@ impl NodeTally {
         reports
     }
 
-    /// Takes a sum. Returns whether it tells a watcher on this node something new.
+    /// Takes a sum. Returns whether it has something new for a watcher on this node.
     pub(super) fn take_sum(&mut self, sum: &CrowdSum) -> bool {
         let Some(tally) = self.rooms.get_mut(&sum.room) else { return false };
         let before = std::mem::replace(&mut tally.all_watchers, sum.watchers);

@@ -27,7 +27,7 @@ pub struct BoardSummary {
 
 impl HotRoomBoard {
     /// Records a room's current heat. The actor of a warm room calls this every second.
-    pub(crate) fn tell(&self, room: RoomId, reading: HeatReading) {
+    pub(crate) fn record(&self, room: RoomId, reading: HeatReading) {
         let mut rooms = self.0.lock();
         if rooms.len() >= ROOMS_MAX && !rooms.contains_key(&room) {
             let coolest = rooms.iter().map(|(room, reading)| (rank(reading), *room)).min();

@@ -1,4 +1,4 @@
-//! Collects the warmest rooms of all reachable nodes, and answers other nodes' requests for those of this
+//! Collects the warmest rooms of all reachable nodes, and serves other nodes' requests for those of this
 //! node.
 
 use std::sync::{Arc, Weak};
@@ -20,10 +20,10 @@ use crate::session::shed::ShedTable;
 
 /// Rooms in a report at most.
 const ROOMS_MAX: usize = 100;
-/// How long a node may take to answer.
+/// How long a node may take to respond.
 const RESPONSE_WITHIN: Duration = Duration::from_secs(2);
 /// How long the look-up of a room's kind and size may take; the report does without them.
-const LOOKED_UP_WITHIN: Duration = Duration::from_millis(500);
+const LOOKUP_WITHIN: Duration = Duration::from_millis(500);
 
 /// Reports which rooms are hot. Clones share it.
 #[derive(Clone)]
@@ -51,7 +51,7 @@ impl HotRoomReporter {
     }
 
     /// The `limit` warmest rooms of the cluster, a hundred at most. Takes two and a half seconds at the
-    /// longest: nodes that have not answered by then are listed as silent.
+    /// longest: nodes that have not responded by then are listed as silent.
     pub async fn everywhere(&self, limit: usize) -> HotRooms {
         self.0.everywhere(limit).await
     }
@@ -61,14 +61,14 @@ impl ReporterShared {
     async fn everywhere(&self, limit: usize) -> HotRooms {
         let limit = limit.min(ROOMS_MAX);
         let nodes = self.cluster.client_nodes();
-        let (mut told, mut silent) = (self.here(limit), Vec::new());
+        let (mut loads, mut silent) = (self.here(limit), Vec::new());
         for (node, response) in join_all(nodes.into_iter().map(|node| self.ask(node, limit))).await {
             match response {
-                Some(warm) => told.extend(warm),
+                Some(warm) => loads.extend(warm),
                 None => silent.push(node),
             }
         }
-        let warmest = merge(told, limit, &self.cluster.tuned().heat);
+        let warmest = merge(loads, limit, &self.cluster.tuned().heat);
         HotRooms { rooms: join_all(warmest.into_iter().map(|warm| self.describe(warm))).await, silent }
     }
 
@@ -91,7 +91,7 @@ impl ReporterShared {
 
     async fn describe(&self, warm: RoomLoad) -> HotRoom {
         let shard = self.cluster.slots().of_room(&warm.room);
-        let head = timeout(LOOKED_UP_WITHIN, self.head(&warm, shard)).await.ok().flatten();
+        let head = timeout(LOOKUP_WITHIN, self.head(&warm, shard)).await.ok().flatten();
         let RoomLoad { room, sends_per_s, fetches_per_s, joins_per_s, hot_for_ms, deliveries_per_s, level } =
             warm;
         HotRoom {
@@ -122,7 +122,7 @@ impl ReporterShared {
     }
 }
 
-/// Answers other nodes and operators. The reference is weak, because the cluster holds this handler and must
+/// Responds to other nodes and operators. The reference is weak, because the cluster holds this handler and must
 /// not be kept alive by it.
 struct HeatForPeers(Weak<ReporterShared>);
 

@@ -10,12 +10,12 @@ use super::wire::RoomLoad;
 /// Adds up the nodes' numbers and keeps the warmest `limit` rooms. Hot rooms come first, then rooms with a
 /// higher shed level, then by how close they are to the limits, then by the total rate of requests.
 pub(super) fn merge(
-    told: impl IntoIterator<Item = RoomLoad>,
+    loads: impl IntoIterator<Item = RoomLoad>,
     limit: usize,
     limits: &HeatLimits,
 ) -> Vec<RoomLoad> {
     let mut rooms: HashMap<RoomId, RoomLoad> = HashMap::new();
-    for one in told {
+    for one in loads {
         rooms.entry(one.room).and_modify(|sum| *sum = add(sum, &one)).or_insert(one);
     }
     let mut rooms: Vec<RoomLoad> = rooms.into_values().collect();

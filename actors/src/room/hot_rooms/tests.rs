@@ -41,7 +41,7 @@ async fn shows(what: &str, yard: &TestNode, is: impl Fn(&HotRooms) -> bool) -> H
     shows_during(what, yard, &async || {}, is).await
 }
 
-/// Like `shows`, with `load` before each look: earlier requests count for three seconds only.
+/// Like `shows`, with `load` before each poll: earlier requests count for three seconds only.
 async fn shows_during(
     what: &str,
     yard: &TestNode,
@@ -75,7 +75,7 @@ fn a_busy_room_is_shown_as_hot_and_then_forgotten() {
             yard.insist(ROOM, &user("minji"), &send("hello")).await;
         };
         let shown = shows_during("hot", &yard, &talk, is_hot).await;
-        let [hot] = shown.rooms[..] else { panic!("quiet rooms have no place: {shown:?}") };
+        let [hot] = shown.rooms[..] else { panic!("quiet rooms are not listed: {shown:?}") };
         assert!(hot.sends_per_s >= QUICK.sends_per_s, "{hot:?}");
         let (kind, members, leader) = (Some(RoomKind::Open), Some(2), Some(1));
         assert_eq!(
@@ -90,7 +90,7 @@ fn a_busy_room_is_shown_as_hot_and_then_forgotten() {
 }
 
 #[test]
-fn what_several_nodes_measure_is_added_up_and_a_node_that_cannot_answer_is_named() {
+fn what_several_nodes_measure_is_added_up_and_a_node_that_cannot_respond_is_named() {
     run(async {
         let clusters = [FakeCluster::of_node(1, 1), FakeCluster::of_node(2, 1), FakeCluster::of_node(3, 1)];
         let [one, two, mute] = &clusters;
@@ -140,21 +140,21 @@ fn a_room_whose_actor_has_gone_is_not_listed() {
 }
 
 #[test]
-fn a_full_board_gives_places_to_warmer_rooms_only() {
+fn a_full_board_takes_warmer_rooms_only() {
     let board = HotRoomBoard::default();
     for number in 0..256 {
-        board.tell(room(number), reading(10 + u32::from(number), None));
+        board.record(room(number), reading(10 + u32::from(number), None));
     }
-    board.tell(room(1_000), reading(9, None));
-    board.tell(room(1_001), reading(10, None));
+    board.record(room(1_000), reading(9, None));
+    board.record(room(1_001), reading(10, None));
     let has = |number| board.all().iter().any(|(known, _)| *known == room(number));
     assert!(!has(1_000) && !has(1_001) && has(0));
-    board.tell(room(1_002), reading(11, None));
+    board.record(room(1_002), reading(11, None));
     assert!(has(1_002) && !has(0));
-    board.tell(room(1_003), reading(1, Some(5)));
+    board.record(room(1_003), reading(1, Some(5)));
     assert!(has(1_003), "a hot room comes before all others");
-    board.tell(room(255), reading(1, None));
-    assert_eq!(board.all().len(), 256, "who has a place keeps it while it is told");
+    board.record(room(255), reading(1, None));
+    assert_eq!(board.all().len(), 256, "a listed room stays while it is reported");
     let summary = board.summary();
     assert_eq!((summary.hot, summary.most.sends_per_s), (1, 264));
 }
@@ -165,8 +165,8 @@ fn hot_rooms_come_first_then_by_how_near_they_are() {
     let warm = |number, sends_per_s, joins_per_s, hot_for_ms| {
         RoomLoad::asked(room(number), Heat { sends_per_s, joins_per_s, ..Heat::default() }, hot_for_ms)
     };
-    let told = [warm(1, 40, 0, None), warm(2, 0, 9, None), warm(3, 1, 0, Some(4)), warm(1, 2, 0, None)];
-    let rooms = merge(told, 3, &limits);
+    let loads = [warm(1, 40, 0, None), warm(2, 0, 9, None), warm(3, 1, 0, Some(4)), warm(1, 2, 0, None)];
+    let rooms = merge(loads, 3, &limits);
     assert_eq!(rooms, [warm(3, 1, 0, Some(4)), warm(2, 0, 9, None), warm(1, 42, 0, None)]);
-    assert_eq!(merge(told, 1, &limits), rooms[..1]);
+    assert_eq!(merge(loads, 1, &limits), rooms[..1]);
 }

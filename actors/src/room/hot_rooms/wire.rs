@@ -59,7 +59,7 @@ impl RoomLoad {
 pub struct HotRooms {
     /// Hot rooms first, then by how close they are to the limits.
     pub rooms: Vec<HotRoom>,
-    /// Nodes that did not answer in time: their share of the load is missing.
+    /// Nodes that did not respond in time: their share of the load is missing.
     pub silent: Vec<u64>,
 }
 

@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn waiting_as_told_is_always_enough() {
+    fn waiting_as_advised_is_always_enough() {
         let mut rates = UserRates::default();
         let (minji, mut now_us) = (user("minji"), 7);
         for _ in 0..1_000 {

@@ -13,7 +13,7 @@ use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, MessagingErr, Supervi
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 
-use super::command_route::{CommandRoute, RouterStep, TurnedAway};
+use super::command_route::{CommandRoute, RouteRefusal, RouterStep};
 use super::forwarded_commands::{ForwardedCommand, Forwarding};
 use super::mailbox::ShardMessage;
 use super::running_actors::{Routed, RunningActors};
@@ -35,7 +35,7 @@ pub(crate) struct ShardRouter;
 
 /// The state of a running router.
 pub(crate) struct ShardState {
-    around: Arc<ShardContext>,
+    context: Arc<ShardContext>,
     commands: CommandRoute<Submit>,
     forwarding: Forwarding,
     machine: RunningActors<ActorRef<RoomMessage>, RoomMessage>,
@@ -57,17 +57,17 @@ impl Actor for ShardRouter {
     async fn pre_start(
         &self,
         myself: ActorRef<ShardMessage>,
-        around: Arc<ShardContext>,
+        context: Arc<ShardContext>,
     ) -> Result<ShardState, ActorProcessingErr> {
-        let options = &around.options;
-        let machine = RunningActors::new(awake_max(&around), options.room_queue_max, options.room_idle_ms);
+        let options = &context.options;
+        let machine = RunningActors::new(awake_max(&context), options.room_queue_max, options.room_idle_ms);
         let read = ReadRooms::default();
-        let feed = feed_room_actors(around.cluster.feed(around.shard)?, Arc::clone(&read));
-        let tasks = LinkedTasks::new(&*around.cluster, myself.get_cell());
+        let feed = feed_room_actors(context.cluster.feed(context.shard)?, Arc::clone(&read));
+        let tasks = LinkedTasks::new(&*context.cluster, myself.get_cell());
         let feed = tasks.start("router's feed", feed);
-        let mut leader = around.cluster.leader(around.shard)?;
-        let queue_max = shard_share(options.leader_queue_max, around.cluster.slots().shards());
-        let course = CommandRoute::new(*leader.borrow_and_update(), queue_max, options.leader_wait_ms);
+        let mut leader = context.cluster.leader(context.shard)?;
+        let queue_max = shard_share(options.leader_queue_max, context.cluster.slots().shards());
+        let commands = CommandRoute::new(*leader.borrow_and_update(), queue_max, options.leader_wait_ms);
         let to = myself.clone();
         let leader = tasks.start("router's leader", async move {
             while leader.changed().await.is_ok() {
@@ -77,10 +77,10 @@ impl Actor for ShardRouter {
                 }
             }
         });
-        let forwarding = Forwarding::start(&tasks, myself, Arc::clone(&around));
+        let forwarding = Forwarding::start(&tasks, myself, Arc::clone(&context));
         Ok(ShardState {
-            around,
-            commands: course,
+            context,
+            commands,
             forwarding,
             machine,
             wakes_at_ms: None,
@@ -129,7 +129,7 @@ impl Actor for ShardRouter {
                 state.sweep_in_time(&myself);
             }
             #[cfg(test)]
-            ShardMessage::Fail => panic!("told to fail"),
+            ShardMessage::Fail => panic!("a failure on purpose"),
         }
         Ok(())
     }
@@ -143,8 +143,8 @@ impl Actor for ShardRouter {
         let who = match &event {
             SupervisionEvent::ActorTerminated(who, ..) => who,
             SupervisionEvent::ActorFailed(who, error) => {
-                tracing::error!(shard = %state.around.shard, %error, "a room's actor failed");
-                state.around.cluster.supervisor().count_failure();
+                tracing::error!(shard = %state.context.shard, %error, "a room's actor failed");
+                state.context.cluster.supervisor().count_failure();
                 who
             }
             _ => return Ok(()),
@@ -166,15 +166,15 @@ impl ShardState {
                 // These commands have waited. One whose caller has given up must not undo what came later.
                 RouterStep::Here(_, submit) if submit.response.is_abandoned() => {}
                 RouterStep::There(_, pass, submit) if submit.response.is_abandoned() => {
-                    self.commands.answered(pass);
+                    self.commands.completed(pass);
                 }
                 // Later commands of a room that a split has taken went to the new shard's router.
                 RouterStep::Here(room, submit) if !self.has_room(&room) => {
-                    submit.response.send(Err(self.refusal(TurnedAway::Overtaken)));
+                    submit.response.send(Err(self.refusal(RouteRefusal::Overtaken)));
                 }
                 RouterStep::There(_, pass, submit) if !self.has_room(&pass.room) => {
-                    self.commands.answered(pass);
-                    submit.response.send(Err(self.refusal(TurnedAway::Overtaken)));
+                    self.commands.completed(pass);
+                    submit.response.send(Err(self.refusal(RouteRefusal::Overtaken)));
                 }
                 step => self.take(step, myself).await,
             }
@@ -188,35 +188,35 @@ impl ShardState {
             RouterStep::There(node, pass, submit) => match wire::decide(&pass.room, &submit.user, &submit.op)
             {
                 Ok(payload) => {
-                    let response = self.around.cluster.request(node, ServiceId::ROOMS, payload);
-                    self.forwarding.take_answered().for_each(|pass| self.commands.answered(pass));
+                    let response = self.context.cluster.request(node, ServiceId::ROOMS, payload);
+                    self.forwarding.take_completed().for_each(|pass| self.commands.completed(pass));
                     self.forwarding.carry(ForwardedCommand { node, response, pass, submit });
                 }
                 Err(error) => {
-                    self.commands.answered(pass);
+                    self.commands.completed(pass);
                     submit.response.send(Err(ClusterError::Misfit(error.to_string()).into()));
                 }
             },
             RouterStep::Waits => {}
-            RouterStep::TurnAway(submit, why) => submit.response.send(Err(self.refusal(why))),
+            RouterStep::Refuse(submit, why) => submit.response.send(Err(self.refusal(why))),
         }
     }
 
     fn has_room(&self, room: &RoomId) -> bool {
-        let slots = self.around.cluster.slots();
-        !slots.has_grown() || slots.of_room(room) == self.around.shard
+        let slots = self.context.cluster.slots();
+        !slots.has_grown() || slots.of_room(room) == self.context.shard
     }
 
-    fn refusal(&self, why: TurnedAway) -> ActorError {
+    fn refusal(&self, why: RouteRefusal) -> ActorError {
         let leader = self.leader();
         match why {
-            TurnedAway::Full(limit) => {
+            RouteRefusal::Full(limit) => {
                 ActorError::Overloaded { what: "the commands that wait for the shard's leader", limit }
             }
-            TurnedAway::Leaderless => {
+            RouteRefusal::Leaderless => {
                 ClusterError::Unavailable { why: "nobody leads the room's shard now".to_owned() }.into()
             }
-            TurnedAway::Overtaken => ClusterError::NotLeader { leader }.into(),
+            RouteRefusal::Overtaken => ClusterError::NotLeader { leader }.into(),
         }
     }
 
@@ -237,14 +237,14 @@ impl ShardState {
             Ok(payload) => payload,
             Err(error) => return response.send(Err(ClusterError::Misfit(error.to_string()).into())),
         };
-        let answered = self.around.cluster.request(node, ServiceId::ROOMS, payload);
+        let request = self.context.cluster.request(node, ServiceId::ROOMS, payload);
         tokio::spawn(async move {
-            let answered = match answered.await.map(|bytes| Response::read(&bytes)) {
+            let result = match request.await.map(|bytes| Response::read(&bytes)) {
                 Ok(Ok(decoded)) => decoded.into(),
                 Ok(Err(error)) => Err(ClusterError::Interrupted { why: error.to_string() }.into()),
                 Err(error) => Err(error.into()),
             };
-            response.send(answered);
+            response.send(result);
             drop(permit);
         });
     }
@@ -276,7 +276,7 @@ impl ShardState {
     }
 
     fn sweep_in_time(&mut self, myself: &ActorRef<ShardMessage>) {
-        self.machine.limit_awake(awake_max(&self.around));
+        self.machine.limit_awake(awake_max(&self.context));
         if !self.rooms.is_empty() && !std::mem::replace(&mut self.will_sweep, true) {
             myself.send_after(SWEEP_INTERVAL, || ShardMessage::Sweep);
         }
@@ -302,7 +302,7 @@ impl ShardState {
     }
 
     async fn start(&mut self, room: RoomId, message: RoomMessage, myself: &ActorRef<ShardMessage>) {
-        let arguments = RoomActorArguments { room, around: self.around.clone() };
+        let arguments = RoomActorArguments { room, context: self.context.clone() };
         match RoomActor::spawn_linked(None, RoomActor, arguments, myself.get_cell()).await {
             Ok((room_actor, _)) => {
                 self.rooms.insert(room_actor.get_id(), room);
@@ -316,7 +316,7 @@ impl ShardState {
     }
 
     fn refuse(&self, message: RoomMessage) {
-        let limit = self.around.options.room_queue_max;
+        let limit = self.context.options.room_queue_max;
         let error = ActorError::Overloaded { what: "what waits for the room to wake up", limit };
         match message {
             RoomMessage::Submit(submit) => submit.response.send(Err(error)),
@@ -327,7 +327,7 @@ impl ShardState {
     }
 
     fn now_ms(&self) -> u64 {
-        u64::try_from(self.around.epoch.elapsed().as_millis()).unwrap_or(u64::MAX)
+        u64::try_from(self.context.epoch.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 }
 
@@ -351,13 +351,13 @@ async fn feed_room_actors(mut feed: Receiver<FeedBatch>, read: ReadRooms) {
 }
 
 /// A shard's share of the rooms that may have an actor.
-fn awake_max(around: &ShardContext) -> usize {
-    around.options.rooms_active_max.div_ceil(around.cluster.slots().shards().into())
+fn awake_max(context: &ShardContext) -> usize {
+    context.options.rooms_active_max.div_ceil(context.cluster.slots().shards().into())
 }
 
 fn put_to_sleep(room_actors: Vec<ActorRef<RoomMessage>>) {
     for room_actor in room_actors {
-        // An actor that has already stopped needs no request to.
+        // An actor that has already stopped has nothing to drain.
         let _ = room_actor.drain();
     }
 }

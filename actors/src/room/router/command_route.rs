@@ -10,7 +10,7 @@ use std::collections::{HashMap, VecDeque};
 use madang_cluster::Leader;
 use madang_model::id::RoomId;
 
-/// The pause after the leader's node has answered that it does not lead.
+/// The pause after the leader's node has responded that it does not lead.
 pub(super) const PAUSE_MS: u64 = 50;
 
 /// What the router does next.
@@ -18,17 +18,17 @@ pub(super) const PAUSE_MS: u64 = 50;
 pub(super) enum RouterStep<C> {
     /// Send the command to the room's actor on this node.
     Here(RoomId, C),
-    /// Forward the command to this node, then call [`CommandRoute::answered`] or [`CommandRoute::refused`].
+    /// Forward the command to this node, then call [`CommandRoute::completed`] or [`CommandRoute::refused`].
     There(u64, ForwardPass, C),
     /// The command waits.
     Waits,
-    /// Answer the caller that nothing was done.
-    TurnAway(C, TurnedAway),
+    /// Respond to the caller that nothing was done.
+    Refuse(C, RouteRefusal),
 }
 
 /// Why a command is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum TurnedAway {
+pub(super) enum RouteRefusal {
     /// This many commands are waiting already.
     Full(usize),
     /// No leader was found in time.
@@ -53,7 +53,7 @@ pub(super) struct CommandRoute<C> {
     waiting: VecDeque<WaitingCommand<C>>,
     waiting_max: usize,
     wait_ms: u64,
-    /// The leader's node answered that it does not lead: nothing is sent before this time.
+    /// The leader's node responded that it does not lead: nothing is sent before this time.
     paused_until_ms: Option<u64>,
     forwarded: HashMap<RoomId, ForwardingRoom>,
     /// The number of the last command that was sent.
@@ -102,7 +102,7 @@ impl<C> CommandRoute<C> {
             return self.hand_over(WaitingCommand { room, command, until_ms });
         }
         if self.waiting.len() >= self.waiting_max {
-            return RouterStep::TurnAway(command, TurnedAway::Full(self.waiting_max));
+            return RouterStep::Refuse(command, RouteRefusal::Full(self.waiting_max));
         }
         self.waiting.push_back(WaitingCommand { room, command, until_ms });
         RouterStep::Waits
@@ -115,8 +115,8 @@ impl<C> CommandRoute<C> {
         self.go_on()
     }
 
-    /// A forwarded command was answered.
-    pub(super) fn answered(&mut self, pass: ForwardPass) {
+    /// A forwarded command has got its response.
+    pub(super) fn completed(&mut self, pass: ForwardPass) {
         self.returned(pass);
     }
 
@@ -130,10 +130,10 @@ impl<C> CommandRoute<C> {
     ) -> Vec<RouterStep<C>> {
         let overtaken = self.returned(pass);
         if overtaken {
-            return vec![RouterStep::TurnAway(command, TurnedAway::Overtaken)];
+            return vec![RouterStep::Refuse(command, RouteRefusal::Overtaken)];
         }
         if pass.until_ms <= now_ms {
-            return vec![RouterStep::TurnAway(command, TurnedAway::Leaderless)];
+            return vec![RouterStep::Refuse(command, RouteRefusal::Leaderless)];
         }
         let ForwardPass { room, until_ms, .. } = pass;
         self.waiting.push_front(WaitingCommand { room, command, until_ms });
@@ -153,7 +153,7 @@ impl<C> CommandRoute<C> {
             .partition::<VecDeque<_>, _>(|waiting| waiting.until_ms <= now_ms);
         self.waiting = waiting;
         let mut steps = self.go_on();
-        steps.extend(late.into_iter().map(|late| RouterStep::TurnAway(late.command, TurnedAway::Leaderless)));
+        steps.extend(late.into_iter().map(|late| RouterStep::Refuse(late.command, RouteRefusal::Leaderless)));
         steps
     }
 

@@ -1,5 +1,5 @@
 //! Waits for the responses to forwarded commands. One task does this for a whole shard, so that a command costs
-//! no task of its own. Commands in progress are answered even after the router has stopped.
+//! no task of its own. Commands in progress get their responses even after the router has stopped.
 
 use std::sync::Arc;
 
@@ -19,8 +19,11 @@ use crate::room::{ShardContext, Submit};
 use crate::runtime::error::ActorError;
 use crate::runtime::linked_tasks::LinkedTasks;
 
-/// The task's queues. After this is dropped, the task ends as soon as all commands are answered.
-pub(super) struct Forwarding(mpsc::UnboundedSender<ForwardedCommand>, mpsc::UnboundedReceiver<ForwardPass>);
+/// The task's queues. After this is dropped, the task ends as soon as all commands are completed.
+pub(super) struct Forwarding {
+    commands: mpsc::UnboundedSender<ForwardedCommand>,
+    completed: mpsc::UnboundedReceiver<ForwardPass>,
+}
 
 /// A command that was forwarded to another node. Their number is bounded by the shard's permits.
 pub(super) struct ForwardedCommand {
@@ -36,54 +39,54 @@ impl Forwarding {
     pub(super) fn start(
         tasks: &LinkedTasks,
         router: ActorRef<ShardMessage>,
-        around: Arc<ShardContext>,
+        context: Arc<ShardContext>,
     ) -> Self {
         let (sender, mut commands) = mpsc::unbounded_channel::<ForwardedCommand>();
-        let (answered, passes) = mpsc::unbounded_channel::<ForwardPass>();
+        let (completed, passes) = mpsc::unbounded_channel::<ForwardPass>();
         let task = tasks.start("forwarded commands", async move {
             let mut under_way = FuturesUnordered::new();
             loop {
                 tokio::select! {
                     command = commands.recv() => match command {
-                        Some(command) => under_way.push(finish(command, &router, &around)),
+                        Some(command) => under_way.push(finish(command, &router, &context)),
                         None => break,
                     },
                     Some(pass) = under_way.next() => if let Some(pass) = pass {
-                        let _ = answered.send(pass);
+                        let _ = completed.send(pass);
                     },
                 }
             }
             while under_way.next().await.is_some() {}
         });
         task.detach();
-        Self(sender, passes)
+        Self { commands: sender, completed: passes }
     }
 
-    /// The commands that were answered since the last call. They do not wake the router, which only forgets them.
-    pub(super) fn take_answered(&mut self) -> impl Iterator<Item = ForwardPass> {
-        std::iter::from_fn(move || self.1.try_recv().ok())
+    /// The commands that were completed since the last call. They do not wake the router, which only forgets them.
+    pub(super) fn take_completed(&mut self) -> impl Iterator<Item = ForwardPass> {
+        std::iter::from_fn(move || self.completed.try_recv().ok())
     }
 
     /// Waits for a command's response in the task.
     pub(super) fn carry(&self, command: ForwardedCommand) {
         // Without the task the command is dropped, and the reply in it reports that.
-        let _ = self.0.send(command);
+        let _ = self.commands.send(command);
     }
 }
 
-/// Returns the pass of a command that is answered.
+/// Returns the pass of a command that has got its response.
 async fn finish(
     command: ForwardedCommand,
     router: &ActorRef<ShardMessage>,
-    around: &ShardContext,
+    context: &ShardContext,
 ) -> Option<ForwardPass> {
     let ForwardedCommand { node, response, pass, submit } = command;
-    let is_committing = || around.cluster.is_committing(around.shard);
-    let answered =
-        while_committing(Instant::now(), around.options.answer_timeout_ms, is_committing, response)
+    let is_committing = || context.cluster.is_committing(context.shard);
+    let received =
+        while_committing(Instant::now(), context.options.response_timeout_ms, is_committing, response)
             .await
             .flatten();
-    let result = match answered.map(|bytes| Response::read(&bytes)) {
+    let result = match received.map(|bytes| Response::read(&bytes)) {
         Ok(Ok(Response::Decided(outcome))) => Ok(outcome),
         // Nothing was done there. The router decides whether to send it again.
         Ok(Ok(Response::Failed(RoomFailure::NotLeader(_)))) | Err(ClusterError::Unavailable { .. }) => {
@@ -92,7 +95,7 @@ async fn finish(
         }
         Ok(Ok(Response::Failed(failure))) => Err(failure.into()),
         Ok(Err(error)) => {
-            tracing::error!(node, %error, "a room on another node answered something else");
+            tracing::error!(node, %error, "the response of a room on another node cannot be read");
             Err(ActorError::Cluster(ClusterError::Interrupted { why: error.to_string() }))
         }
         Err(error) => Err(error.into()),

@@ -9,7 +9,7 @@ use crate::room::{RoomMessage, Submit, TypingNote};
 /// A message to a shard's router.
 pub(crate) enum ShardMessage {
     /// From [`RoomActors`](crate::room::handle::RoomActors): a command of a caller on this node. It goes to the
-    /// shard's leader, and waits for a while if there is none. Always answered.
+    /// shard's leader, and waits for a while if there is none. Always gets a response.
     Submit {
         room: RoomId,
         /// The command with its reply.
@@ -17,7 +17,7 @@ pub(crate) enum ShardMessage {
         /// How long earlier tries of it have waited.
         waited_ms: u64,
     },
-    /// From another node's router: a command to be decided on this node. Answered with `NotLeader` if this
+    /// From another node's router: a command to be decided on this node. Refused with `NotLeader` if this
     /// node does not lead; never forwarded again.
     DecideForPeer {
         room: RoomId,
@@ -25,13 +25,13 @@ pub(crate) enum ShardMessage {
         submit: Submit,
     },
     /// From [`RoomActors`](crate::room::handle::RoomActors): a typing notice of a user on this node. It goes to the
-    /// shard's leader at once or not at all. Always answered.
+    /// shard's leader at once or not at all. Always gets a response.
     Typing {
         room: RoomId,
         /// The notice with its reply.
         note: TypingNote,
     },
-    /// From another node's router: a typing notice of a user there. Answered with `NotLeader` if this node
+    /// From another node's router: a typing notice of a user there. Refused with `NotLeader` if this node
     /// does not lead.
     TypingForPeer {
         room: RoomId,

@@ -117,7 +117,7 @@ impl<O: Clone, M> RunningActors<O, M> {
     }
 
     fn by_use(&self) -> Vec<(u64, RoomId)> {
-        let used = |(room, place): (&RoomId, &RoomActorSlot<O, M>)| match place {
+        let used = |(room, slot): (&RoomId, &RoomActorSlot<O, M>)| match slot {
             RoomActorSlot::Awake { used_ms, .. } => Some((*used_ms, *room)),
             RoomActorSlot::Ending(_) => None,
         };
@@ -129,14 +129,14 @@ impl<O: Clone, M> RunningActors<O, M> {
     }
 
     fn end(&mut self, room: RoomId) -> Option<O> {
-        let place = self.rooms.get_mut(&room)?;
-        match std::mem::replace(place, RoomActorSlot::Ending(VecDeque::new())) {
+        let slot = self.rooms.get_mut(&room)?;
+        match std::mem::replace(slot, RoomActorSlot::Ending(VecDeque::new())) {
             RoomActorSlot::Awake { room_actor, .. } => {
                 self.awake -= 1;
                 Some(room_actor)
             }
             ending @ RoomActorSlot::Ending(_) => {
-                *place = ending;
+                *slot = ending;
                 None
             }
         }

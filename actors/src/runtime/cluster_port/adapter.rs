@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::{
-    Cluster, ClusterError, CommandAnswer, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnds,
-    LogPage, OnAnswer, PeerService, ServiceId, ShardReader,
+    Cluster, ClusterError, CommandResponse, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnds,
+    LogPage, OnResponse, PeerService, ServiceId, ShardReader,
 };
 use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
@@ -25,11 +25,11 @@ use super::{
 };
 
 impl Proposer for Cluster {
-    fn submit(&self, shard: ShardId, op: Op, then: OnAnswer) {
+    fn submit(&self, shard: ShardId, op: Op, then: OnResponse) {
         Self::submit(self, shard, op, then);
     }
 
-    fn propose(&self, shard: ShardId, op: Op) -> BoxFuture<'_, CommandAnswer> {
+    fn propose(&self, shard: ShardId, op: Op) -> BoxFuture<'_, CommandResponse> {
         Self::propose(self, shard, op)
     }
 }
@@ -149,7 +149,7 @@ impl ShardLog for ShardReader {
     fn member_counts<'a>(&'a self, user: &'a UserId, rooms: Vec<RoomId>) -> ReadFuture<'a, Vec<u64>> {
         Box::pin(async move {
             let rows = self.memberships(user, rooms).await?;
-            // Nobody is told in a room that the user has just left.
+            // Nobody is notified in a room that the user has just left.
             Ok(rows.into_iter().map(|rows| rows.map_or(u64::MAX, |(room, _)| room.joined)).collect())
         })
     }

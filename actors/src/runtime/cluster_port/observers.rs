@@ -53,13 +53,13 @@ mod tests {
     use crate::tests::fake_cluster::user;
     use crate::tests::test_node::run;
 
-    /// Submits the commands together and waits for all answers.
+    /// Submits the commands together and waits for all responses.
     async fn all(cluster: &Cluster, ops: impl Iterator<Item = Op>) {
         let shard = cluster.slots().of_user(&user("jun"));
         let begin = |op| {
-            let (response, answered) = oneshot::channel();
+            let (response, receiver) = oneshot::channel();
             cluster.submit(shard, op, Box::new(|outcome| response.send(outcome).unwrap()));
-            answered
+            receiver
         };
         for response in ops.map(begin).collect::<Vec<_>>() {
             response.await.unwrap().unwrap().unwrap();

@@ -8,7 +8,7 @@ use madang_model::id::{RoomId, ShardId};
 
 use super::{FeedPos, Positions};
 
-/// What `connect` has answered.
+/// Where the response to `connect` leaves a session.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SessionStart {
     /// The client reads what is before these positions by itself.
@@ -41,19 +41,25 @@ pub enum ExactCursor {
     Unknown,
 }
 
+/// The first and the last push since the last cursor that covered everything.
+#[derive(Debug, Clone, Copy)]
+struct UncoveredPushes {
+    first: FeedPos,
+    last: FeedPos,
+}
+
 /// What a session's cursors have covered so far.
 #[derive(Debug, Default)]
 pub(crate) struct SessionCursor {
     /// Kept until the hub's positions cover it.
     start: Option<Box<SessionStart>>,
-    /// The first and the last push since the last cursor that covered everything.
-    uncovered: Option<(FeedPos, FeedPos)>,
+    uncovered: Option<UncoveredPushes>,
     /// The start, and the newest push of each feed. Only if it is [tracked](Self::track).
     given: Option<Box<Positions>>,
 }
 
 impl SessionCursor {
-    /// `connect` is answered.
+    /// `connect` has got its response.
     pub(crate) fn begin(&mut self, start: SessionStart) {
         self.start = Some(Box::new(start));
     }
@@ -103,7 +109,7 @@ impl SessionCursor {
 
     /// The session was given pushes from `first` to `last`.
     pub(crate) fn pushed(&mut self, first: FeedPos, last: FeedPos) {
-        self.uncovered = Some((self.uncovered.map_or(first, |(first, _)| first), last));
+        self.uncovered.get_or_insert(UncoveredPushes { first, last }).last = last;
         self.given.take_if(|given| last.shard.0 >= given.count());
         if let Some(given) = &mut self.given {
             given.advance(last.shard, last.pos);
@@ -119,7 +125,8 @@ impl SessionCursor {
             }
             None => None,
         };
-        let next = match (self.uncovered.filter(|(first, _)| delivered.has(*first)), ahead) {
+        let covered = self.uncovered.filter(|pushes| delivered.has(pushes.first));
+        let next = match (covered, ahead) {
             (None, _) => NextCursor::None,
             (Some(_), None) => NextCursor::Shared,
             (Some(_), Some(start)) => {
@@ -132,8 +139,10 @@ impl SessionCursor {
             self.start = None;
         }
         if next != NextCursor::None {
-            self.uncovered =
-                self.uncovered.filter(|(_, last)| !delivered.has(*last)).map(|(_, last)| (last, last));
+            self.uncovered.take_if(|pushes| delivered.has(pushes.last));
+            if let Some(pushes) = &mut self.uncovered {
+                pushes.first = pushes.last;
+            }
         }
         next
     }

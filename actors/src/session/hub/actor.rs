@@ -1,4 +1,4 @@
-//! The hub actor: receives messages, runs the machine in turns, and yields between them.
+//! The hub actor: receives messages, runs the machine in batches, and yields between them.
 
 use std::cell::RefCell;
 use std::future::Future;
@@ -58,7 +58,7 @@ pub struct Hub {
     pub(super) admitted: Rc<Notify>,
 }
 
-/// Tells who listens to what.
+/// Reports the rooms that a hub has begun or stopped to listen to.
 pub(super) fn report_interest(interest: Option<&dyn Interest>, hub: HubId, changes: &RoomChanges) {
     let Some(interest) = interest else { return };
     if !changes.gained.is_empty() {
@@ -88,7 +88,7 @@ impl Hub {
         self.machine.borrow_mut().set_expired_leases(expired);
     }
 
-    /// Starts the turns, unless they are running.
+    /// Starts the batches, unless they are running.
     fn start_batches(&mut self, ctx: &mut Context<Self>) {
         if !std::mem::replace(&mut self.runs_batches, true) {
             ctx.spawn(Pump { yielded_at: None });
@@ -126,10 +126,10 @@ impl Hub {
         self.sweeps = self.sweeps.wrapping_add(1);
         if self.sweeps.is_multiple_of(SWEEPS_PER_CURSOR)
             && let Some(encoder) = self.hubs.encoder()
-            && let Some(told) = machine.next_cursor()
+            && let Some(delivered) = machine.next_cursor()
         {
             let encoder = Arc::clone(encoder);
-            machine.push_cursor(told, move |positions| encoder.cursor(positions));
+            machine.push_cursor(delivered, move |positions| encoder.cursor(positions));
         }
     }
 }
@@ -175,7 +175,7 @@ impl ActorFuture<Hub> for Pump {
             BatchEnd::More => {
                 self.yielded_at = Some(Instant::now());
                 // Yields behind all ready tasks, and has the runtime poll for new IO before the next batch,
-                // which it otherwise does once in dozens of batches.
+                // which it otherwise does only once in dozens of polls.
                 let _ = pin!(tokio::task::yield_now()).poll(task);
                 Poll::Pending
             }
@@ -252,7 +252,7 @@ impl Handler<BeginRoom> for Hub {
 
     fn handle(&mut self, BeginRoom { user, room, seq, pushes }: BeginRoom, _: &mut Context<Self>) {
         self.check_leases();
-        let changes = self.machine.borrow_mut().begin_room(&user, (room, seq), pushes.as_ref());
+        let changes = self.machine.borrow_mut().begin_room(&user, room, seq, pushes.as_ref());
         report_interest(self.interest.as_deref(), self.id, &changes);
         self.admitted.notify_waiters();
     }

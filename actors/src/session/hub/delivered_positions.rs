@@ -1,7 +1,7 @@
 //! Tracks up to which position of every feed the queues of a thread's sessions have everything. Pure.
 //!
 //! A dispatcher reports a position once everything before it is in the hub's mailbox. From there frames go
-//! through rooms that are served in turns. So the hub sets a mark behind the waiting frames of all busy
+//! through rooms that are served in rotation. So the hub sets a mark behind the waiting frames of all busy
 //! rooms. When every room has passed its mark, everything up to the positions at that time is in the queues.
 
 use crate::session::feed_position::{FeedPos, Positions};
@@ -84,30 +84,30 @@ mod tests {
 
     #[test]
     fn what_is_handed_over_behind_a_mark_waits_for_the_next() {
-        let mut told = DeliveredPositions::new(Positions::start(1));
-        assert!(!told.mark(), "nothing was handed over");
-        told.handed(at(5));
-        assert!(told.mark());
-        told.handed(at(9));
-        assert!(!told.mark(), "the first was not passed");
-        assert_eq!(told.through().of(SHARD), 0);
-        told.passed();
-        assert_eq!(told.through().of(SHARD), 5);
-        assert!(told.mark());
-        told.passed();
-        assert_eq!(told.through().of(SHARD), 9);
-        assert!(!told.mark());
+        let mut positions = DeliveredPositions::new(Positions::start(1));
+        assert!(!positions.mark(), "nothing was handed over");
+        positions.handed(at(5));
+        assert!(positions.mark());
+        positions.handed(at(9));
+        assert!(!positions.mark(), "the first was not passed");
+        assert_eq!(positions.through().of(SHARD), 0);
+        positions.passed();
+        assert_eq!(positions.through().of(SHARD), 5);
+        assert!(positions.mark());
+        positions.passed();
+        assert_eq!(positions.through().of(SHARD), 9);
+        assert!(!positions.mark());
     }
 
     #[test]
     fn a_cursor_is_pushed_only_when_it_says_more() {
-        let mut told = DeliveredPositions::new(Positions::start(1));
-        assert_eq!(told.next_cursor(), None);
-        told.handed(at(5));
-        assert_eq!(told.next_cursor(), None, "it is in the mailbox only");
-        told.mark();
-        told.passed();
-        assert_eq!(told.next_cursor().map(|cursor| cursor.of(SHARD)), Some(5));
-        assert_eq!(told.next_cursor(), None);
+        let mut positions = DeliveredPositions::new(Positions::start(1));
+        assert_eq!(positions.next_cursor(), None);
+        positions.handed(at(5));
+        assert_eq!(positions.next_cursor(), None, "it is in the mailbox only");
+        positions.mark();
+        positions.passed();
+        assert_eq!(positions.next_cursor().map(|cursor| cursor.of(SHARD)), Some(5));
+        assert_eq!(positions.next_cursor(), None);
     }
 }

@@ -154,7 +154,7 @@ impl HubSession {
     /// Queues a frame of a room. The caller writes the queue to the socket afterwards.
     pub(super) fn put_of_room(&mut self, room: RoomId, frame: &OutgoingFrame) {
         if self.follows(room) {
-            return self.put_followed(room, frame);
+            return self.put_room_frame(room, frame);
         }
         if let (Some(following), Some(seq), Some(at)) = (&mut self.following, frame.last_seq, frame.at) {
             following.heads.insert(room, Logged { seq, at });
@@ -173,12 +173,12 @@ impl HubSession {
             return;
         };
         for (room, newest) in std::mem::take(&mut following.heads) {
-            self.put_followed(room, &OutgoingFrame::of_room(Some(newest), encoder.head(&room, newest.seq)));
+            self.put_room_frame(room, &OutgoingFrame::of_room(Some(newest), encoder.head(&room, newest.seq)));
         }
         self.outbound.wake();
     }
 
-    fn put_followed(&mut self, room: RoomId, frame: &OutgoingFrame) {
+    fn put_room_frame(&mut self, room: RoomId, frame: &OutgoingFrame) {
         match self.entered.iter_mut().find(|entered| entered.room == room).map(|entered| &mut entered.state) {
             // Events may be missing between this one and the history that the client has read. It resumes instead.
             None if frame.at.is_some() && self.not_begun.binary_search(&room).is_ok() => {
@@ -216,7 +216,7 @@ impl HubSession {
             self.put(FrameOrigin::NewRoom(room), &OutgoingFrame::one(Some(*at), bytes.clone()));
         }
         if let EnteredState::Waiting { frames, .. } = before {
-            frames.iter().for_each(|frame| self.put_followed(room, frame));
+            frames.iter().for_each(|frame| self.put_room_frame(room, frame));
         }
         self.outbound.wake();
     }
@@ -299,7 +299,7 @@ impl HubSession {
         self.held.get_or_insert_default().is_opening = true;
     }
 
-    /// `connect` is answered: gives the session the frames that were held back, except those that it got meanwhile.
+    /// `connect` has its response: gives the session the frames that were held back, except those that it got meanwhile.
     pub(super) fn begin(&mut self, start: SessionStart) {
         self.cursor.begin(start);
         if self.rooms.len() >= EXACT_FROM_ROOMS {

@@ -77,7 +77,7 @@ impl Bench {
         }
     }
 
-    pub(super) fn told(&self) -> u64 {
+    pub(super) fn delivered_pos(&self) -> u64 {
         self.machine.delivered_positions().of(ShardId(0))
     }
 }
@@ -174,27 +174,27 @@ fn no_cursor_covers_what_waits_and_who_waits_for_one_waits_for_a_tick() {
     let mut bench = Bench::new();
     let _session = bench.session(1);
     for pace in [DeliveryPace::Gathered, DeliveryPace::Head] {
-        let seq = bench.told() + 1;
+        let seq = bench.delivered_pos() + 1;
         bench.event(seq, pace);
         bench.machine.reached(FeedPos { shard: ShardId(0), pos: seq });
         bench.machine.sweep(crate::session::outbound::CoarseTime::now());
         bench.work();
-        assert_eq!(bench.told(), seq - 1, "{pace:?}");
+        assert_eq!(bench.delivered_pos(), seq - 1, "{pace:?}");
         bench.tick(GATHER_TICKS);
-        assert_eq!(bench.told(), seq, "{pace:?}");
+        assert_eq!(bench.delivered_pos(), seq, "{pace:?}");
     }
 }
 
 #[test]
-fn who_resumes_gets_of_a_gathered_frame_what_was_not_told() {
+fn who_resumes_gets_of_a_gathered_frame_what_was_not_sent() {
     let mut bench = Bench::new();
     let (key, outbound) = bench.session(1);
     bench.machine.hold(key);
     (1..=4).for_each(|seq| bench.event(seq, DeliveryPace::Gathered));
     bench.tick(GATHER_TICKS);
-    let mut told = Positions::start(1);
-    told.advance(ShardId(0), 2);
-    bench.machine.release(key, SessionStart::Resumed(told));
+    let mut resumed_at = Positions::start(1);
+    resumed_at.advance(ShardId(0), 2);
+    bench.machine.release(key, SessionStart::Resumed(resumed_at));
     assert_eq!(frames(&outbound), ["3", "4"]);
 }
 
@@ -260,40 +260,40 @@ fn no_cursor_covers_a_head_that_something_else_would_pass() {
     bench.machine.reached(FeedPos { shard: ShardId(0), pos: 1 });
     bench.machine.sweep(crate::session::outbound::CoarseTime::now());
     bench.say("shed", None, DeliveryPace::AtOnce);
-    assert_eq!((frames(&outbound), bench.told()), (vec!["head 1".to_owned(), "shed".to_owned()], 1));
+    assert_eq!((frames(&outbound), bench.delivered_pos()), (vec!["head 1".to_owned(), "shed".to_owned()], 1));
 }
 
 #[test]
 fn a_room_gets_writes_at_a_rate_and_what_comes_meanwhile_goes_together() {
     let mut bench = Bench::with(HubOptions { room_writes_per_s: 200 * 12, ..HubOptions::default() });
     let outbounds: Vec<Outbound> = (0..36).map(|number| bench.session(number).1).collect();
-    let hears = |text: &str| {
+    let count_receivers = |text: &str| {
         outbounds.iter().filter(|outbound| frames(outbound) == text.split(' ').collect::<Vec<_>>()).count()
     };
     bench.event(1, DeliveryPace::AtOnce);
-    assert_eq!(hears("1"), 36, "after a pause all hear at once");
+    assert_eq!(count_receivers("1"), 36, "after a pause all hear at once");
     bench.event(2, DeliveryPace::AtOnce);
     bench.event(3, DeliveryPace::AtOnce);
-    assert_eq!(hears("2 3"), 0);
+    assert_eq!(count_receivers("2 3"), 0);
     for _ in 0..3 {
         bench.tick(1);
-        assert_eq!(hears("2 3"), 12);
+        assert_eq!(count_receivers("2 3"), 12);
     }
     bench.tick(3);
     assert!(!bench.machine.has_held_rooms(), "as after a pause");
     bench.event(4, DeliveryPace::AtOnce);
-    assert_eq!(hears("4"), 36);
+    assert_eq!(count_receivers("4"), 36);
     bench.tick(3);
     (5..=6).for_each(|seq| bench.event(seq, DeliveryPace::Gathered));
     bench.tick(GATHER_TICKS - 1);
-    assert_eq!(hears("5/6"), 0);
+    assert_eq!(count_receivers("5/6"), 0);
     bench.tick(1);
-    assert_eq!(hears("5/6"), 3, "a quarter of the writes");
+    assert_eq!(count_receivers("5/6"), 3, "a quarter of the writes");
     bench.event(7, DeliveryPace::Gathered);
     bench.tick(11);
-    assert_eq!(hears("5/6"), 33);
+    assert_eq!(count_receivers("5/6"), 33);
     bench.tick(GATHER_TICKS);
-    assert_eq!((hears("7"), bench.backlog.bytes()), (36, 0));
+    assert_eq!((count_receivers("7"), bench.backlog.bytes()), (36, 0));
     bench.tick(1);
     assert!(!bench.machine.has_held_rooms());
 }
@@ -333,15 +333,15 @@ fn a_room_that_falls_behind_writes_on_and_a_mark_waits_only_for_what_is_on_its_w
     };
     reach(&mut bench, 150);
     bench.tick(1);
-    assert_eq!((frames(&outbounds[38]).len(), bench.told()), (65, 0), "a whole run with one tick");
+    assert_eq!((frames(&outbounds[38]).len(), bench.delivered_pos()), (65, 0), "a whole run with one tick");
     bench.tick(80);
-    assert_eq!((frames(&outbounds[38]).len(), bench.told()), (85, 150));
+    assert_eq!((frames(&outbounds[38]).len(), bench.delivered_pos()), (85, 150));
     bench.tick(39);
     assert!(!bench.machine.has_held_rooms() && bench.backlog.bytes() == 0);
     bench.event(151, DeliveryPace::AtOnce);
     assert!(bench.machine.has_held_rooms(), "its writes are used up");
     reach(&mut bench, 151);
-    assert_eq!(bench.told(), 151, "nothing of the room is on its way");
+    assert_eq!(bench.delivered_pos(), 151, "nothing of the room is on its way");
 }
 
 #[test]

@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_worth_telling_is_told_once() {
+    fn what_is_worth_reporting_is_reported_once() {
         let (busy, quiet) = (RoomId([1; 16]), RoomId([2; 16]));
         let mut demands = Demands::default();
         assert!(demands.is_empty());
@@ -47,8 +47,8 @@ mod tests {
             demands.count(busy, 20);
         }
         demands.count(quiet, 3);
-        let told: Vec<_> = demands.take().collect();
-        assert_eq!(told, [(busy, Demand { deliveries: 60, listeners: 20 })]);
+        let report: Vec<_> = demands.take().collect();
+        assert_eq!(report, [(busy, Demand { deliveries: 60, listeners: 20 })]);
         assert!(demands.is_empty());
     }
 }

@@ -66,44 +66,44 @@ mod tests {
     }
 
     /// Checks a session every 100 ms for 10 s. Returns when something was sent to it, by a ping or by `act`.
-    fn told_at(act: impl Fn(&Outbound, CoarseTime, u32)) -> (Vec<u32>, Outbound) {
+    fn write_times(act: impl Fn(&Outbound, CoarseTime, u32)) -> (Vec<u32>, Outbound) {
         let (mut sessions, outbound) = (HubSessions::default(), Outbound::new(100));
         let user = UserId::parse("minji").unwrap();
         let key = sessions.insert(outbound.clone(), user, SessionId([0; 16])).unwrap();
-        let (start, mut told) = (outbound.last_alive(), Vec::new());
+        let (start, mut times) = (outbound.last_alive(), Vec::new());
         for at_ms in (100..=10_000).step_by(100) {
             let now = start.plus_ms(at_ms);
             act(&outbound, now, at_ms);
             check_heartbeat(sessions.by_key(key).unwrap(), now, &OPTIONS);
             if !written(&outbound).is_empty() {
-                told.push(at_ms);
+                times.push(at_ms);
             }
         }
-        (told, outbound)
+        (times, outbound)
     }
 
-    fn longest_silence(told: &[u32]) -> u32 {
-        let pairs = std::iter::once(&0).chain(told).zip(told);
+    fn longest_silence(times: &[u32]) -> u32 {
+        let pairs = std::iter::once(&0).chain(times).zip(times);
         pairs.map(|(before, next)| next - before).max().unwrap_or(u32::MAX)
     }
 
     #[test]
-    fn who_gives_signs_of_life_by_itself_hears_some_too() {
-        let (told, outbound) = told_at(|outbound, now, _| outbound.mark_alive(now));
+    fn who_gives_signs_of_life_by_itself_gets_some_too() {
+        let (times, outbound) = write_times(|outbound, now, _| outbound.mark_alive(now));
         assert_eq!(outbound.closing(), None);
-        assert!(longest_silence(&told) <= OPTIONS.ping_ms, "{told:?}");
-        assert!(told.len() <= 11, "not more than needed: {told:?}");
+        assert!(longest_silence(&times) <= OPTIONS.ping_ms, "{times:?}");
+        assert!(times.len() <= 11, "not more than needed: {times:?}");
     }
 
     #[test]
-    fn who_is_told_something_needs_no_sign_beside_it() {
-        let (told, _) = told_at(|outbound, now, at_ms| {
+    fn who_is_sent_something_needs_no_sign_beside_it() {
+        let (times, _) = write_times(|outbound, now, at_ms| {
             outbound.mark_alive(now);
             if at_ms % 500 == 0 {
                 let _ = outbound.push(frame::text(b"news"));
             }
         });
-        assert_eq!(told.len(), 20, "{told:?}");
+        assert_eq!(times.len(), 20, "{times:?}");
     }
 
     #[test]

@@ -193,9 +193,9 @@ impl Hubs {
     }
 
     /// Sends a frame that may be lost to the sessions on this node that are in a room now.
-    pub(crate) fn send_transient(&self, passing: &TransientFrame) {
+    pub(crate) fn send_transient(&self, transient: &TransientFrame) {
         for hub in self.all().iter() {
-            hub.addr.do_send(passing.clone());
+            hub.addr.do_send(transient.clone());
         }
     }
 
@@ -414,8 +414,8 @@ impl LocalHub {
     }
 
     /// Waits until a session gets the events of a room as they come.
-    pub async fn hears(&self, key: SessionKey, room: RoomId) {
-        while !self.machine.borrow_mut().hears(key, room) {
+    pub async fn wait_for_room(&self, key: SessionKey, room: RoomId) {
+        while !self.machine.borrow_mut().receives_room(key, room) {
             self.admitted.notified().await;
         }
     }
@@ -425,7 +425,7 @@ impl LocalHub {
         self.machine.borrow_mut().hold(key);
     }
 
-    /// For a session whose `connect` is answered although some of these rooms have not [begun](Hubs::begun): the first
+    /// For a session whose `connect` has its response although some of these rooms have not [begun](Hubs::begun): the first
     /// event of such a room closes it.
     pub fn note_not_begun(&self, key: SessionKey, rooms: impl Iterator<Item = RoomId>) {
         let Some(interest) = &self.interest else { return };

@@ -24,9 +24,9 @@ fn event(seq: u64) -> Deliver {
 }
 
 #[derive(Default)]
-struct Heard(Mutex<Vec<(HubId, RoomId, bool)>>);
+struct InterestCalls(Mutex<Vec<(HubId, RoomId, bool)>>);
 
-impl Interest for Heard {
+impl Interest for InterestCalls {
     fn gained(&self, hub: HubId, rooms: &[RoomId]) {
         self.0.lock().extend(rooms.iter().map(|room| (hub, *room, true)));
     }
@@ -37,9 +37,9 @@ impl Interest for Heard {
 }
 
 #[test]
-fn a_thread_has_one_hub_and_its_sessions_hear_what_others_deliver() {
+fn a_thread_has_one_hub_and_its_sessions_receive_what_others_deliver() {
     actix_rt::System::new().block_on(async {
-        let interest = Arc::new(Heard::default());
+        let interest = Arc::new(InterestCalls::default());
         let hubs = Hubs::new(HubOptions::default(), Some(interest.clone()));
         let local = hubs.local();
         assert_eq!(hubs.local().hub().id(), local.hub().id());

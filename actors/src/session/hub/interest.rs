@@ -13,7 +13,7 @@ use crate::session::lease::SessionLeases;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct HubId(pub u32);
 
-/// Is told which hub has listeners in which room. Called on the hubs' threads: must return at once.
+/// Learns which hub has listeners in which room. Called on the hubs' threads: must return at once.
 pub trait Interest: Send + Sync {
     /// The hub's first session entered these rooms.
     fn gained(&self, hub: HubId, rooms: &[RoomId]);
@@ -37,7 +37,7 @@ pub trait Interest: Send + Sync {
     fn reached(&self) -> Positions {
         Positions::start(0)
     }
-    /// The hubs should be told at once how far this shard's feed was delivered.
+    /// The hubs should learn at once how far this shard's feed was delivered.
     fn ask_reach(&self, _shard: ShardId) {}
     /// The position of every feed when rooms of its shard were last looked up.
     fn looked_up_at(&self) -> Positions {

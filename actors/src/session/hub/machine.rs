@@ -1,6 +1,6 @@
 //! Decides which session gets which frame, in which order, and which sessions have been silent for too long.
 //!
-//! It works in turns of a bounded number of writes and takes all pending work in rotation, so that a room of
+//! It works in batches of a bounded number of writes and takes all pending work in rotation, so that a room of
 //! thousands and a room of three each get their share. A batch is bounded in bytes too: what it gives to one
 //! session fits into the session's queue, and the connection's driver can write before the next batch. No
 //! clock and no waiting: the actor provides both.
@@ -55,7 +55,7 @@ enum HubWork {
 #[derive(Clone)]
 enum SessionPass {
     Sweep(CoarseTime),
-    Cursor { told: Rc<Positions>, frame: Bytes, encode: Rc<dyn Fn(&Positions) -> Bytes> },
+    Cursor { positions: Rc<Positions>, frame: Bytes, encode: Rc<dyn Fn(&Positions) -> Bytes> },
 }
 
 /// The node's encoder, which is set after the first hubs may have started.
@@ -166,7 +166,7 @@ impl HubMachine {
         }
     }
 
-    /// Releases a session whose `connect` is answered.
+    /// Releases a session whose `connect` has its response.
     pub(super) fn release(&mut self, key: SessionKey, start: SessionStart) {
         if let Some(session) = self.sessions.by_key(key) {
             session.begin(start);
@@ -213,7 +213,7 @@ impl HubMachine {
     /// Queues a frame whose bytes are in the backlog. Returns false if it is a repeat, or nobody listens.
     fn queue(&mut self, index: u32, frame: OutgoingFrame, pace: DeliveryPace) -> bool {
         let bytes = frame.bytes.len();
-        let (fed, superfluous) = self.rooms.feed(index, frame.last_seq, frame, (pace, self.ticks));
+        let (fed, superfluous) = self.rooms.feed(index, frame.last_seq, frame, pace, self.ticks);
         self.backlog.remove(superfluous);
         match fed {
             FrameQueued::Started(index) => {
@@ -312,16 +312,16 @@ impl HubMachine {
     }
 
     /// Sends a frame to all sessions that are in the room now, except one.
-    pub(super) fn send_transient(&mut self, passing: &TransientFrame) {
-        let Some(room) = self.rooms.find(passing.room).and_then(|index| self.rooms.get(index)) else {
+    pub(super) fn send_transient(&mut self, transient: &TransientFrame) {
+        let Some(room) = self.rooms.find(transient.room).and_then(|index| self.rooms.get(index)) else {
             return;
         };
         for member in &room.members {
             if let Some(session) = self.sessions.by_index(*member)
-                && session.session != passing.except
-                && session.follows(passing.room)
+                && session.session != transient.except
+                && session.follows(transient.room)
             {
-                session.give_if_it_fits(&passing.frame);
+                session.give_if_it_fits(&transient.frame);
             }
         }
     }
@@ -355,11 +355,19 @@ impl HubMachine {
     }
 
     /// Pushes a cursor to all sessions that got something it covers.
-    pub(super) fn push_cursor(&mut self, told: Positions, encode: impl Fn(&Positions) -> Bytes + 'static) {
+    pub(super) fn push_cursor(
+        &mut self,
+        positions: Positions,
+        encode: impl Fn(&Positions) -> Bytes + 'static,
+    ) {
         // An older cursor must not follow this one.
         self.work
             .retain(|work| !matches!(work, HubWork::AllSessions { what: SessionPass::Cursor { .. }, .. }));
-        let what = SessionPass::Cursor { frame: encode(&told), told: Rc::new(told), encode: Rc::new(encode) };
+        let what = SessionPass::Cursor {
+            frame: encode(&positions),
+            positions: Rc::new(positions),
+            encode: Rc::new(encode),
+        };
         self.work.push_back(HubWork::AllSessions { next: 0, what });
     }
 

@@ -180,7 +180,7 @@ fn who_leaves_in_the_middle_of_a_run_gets_what_was_delivered_before_and_nobody_i
         };
         assert_eq!(received(outbound), expected, "session {n}");
     }
-    assert!(received(&late_outbound).ends_with('c'), "what comes after a join is heard");
+    assert!(received(&late_outbound).ends_with('c'), "what comes after a join is received");
     bench.deliver(ROOM, 4, "d");
     bench.settle();
     assert_eq!(received(&crowd[1].1), "d");
@@ -234,7 +234,7 @@ fn a_room_emptied_in_the_middle_of_a_run_starts_anew() {
 }
 
 #[test]
-fn a_slow_reader_is_closed_and_the_others_hear_on() {
+fn a_slow_reader_is_closed_and_the_others_receive_on() {
     let mut bench = Bench::new();
     let crowd = bench.crowd(ROOM, 2);
     let mut fast = String::new();
@@ -270,7 +270,7 @@ fn a_burst_of_large_messages_to_a_client_that_reads_does_not_close_it() {
     let mut bytes = 0;
     loop {
         let batch_end = bench.machine.run_batch(64);
-        // Between turns the driver writes what the socket takes.
+        // Between batches the driver writes what the socket takes.
         while outbound.waiting_bytes() > 0 && outbound.is_open() {
             bytes += written(&outbound).len();
         }
@@ -294,7 +294,7 @@ fn the_sweep_pings_the_silent_once_and_closes_the_dead() {
     bench.machine.sweep(later);
     bench.settle();
     assert_eq!(written(&quiet), frame::PING);
-    assert_eq!(written(&busy), frame::PING, "it was told nothing either");
+    assert_eq!(written(&busy), frame::PING, "it was sent nothing either");
     bench.machine.sweep(later.plus_ms(100));
     bench.settle();
     assert_eq!(quiet.waiting_bytes(), 0, "no second ping while the first is unanswered");
@@ -358,15 +358,15 @@ fn all_of_a_users_sessions_are_reached() {
 pub(super) fn cursor_round(bench: &mut Bench) -> Option<u64> {
     bench.machine.sweep(CoarseTime::now());
     bench.settle();
-    let told = bench.machine.next_cursor()?;
-    let pos = told.of(ShardId(0));
-    bench.machine.push_cursor(told, |_| Bytes::from_static(b"#"));
+    let positions = bench.machine.next_cursor()?;
+    let pos = positions.of(ShardId(0));
+    bench.machine.push_cursor(positions, |_| Bytes::from_static(b"#"));
     bench.settle();
     Some(pos)
 }
 
 #[test]
-fn what_is_on_its_way_through_busy_rooms_is_not_told_yet() {
+fn what_is_on_its_way_through_busy_rooms_is_not_sent_yet() {
     let mut bench = Bench::new();
     let crowd = bench.crowd(ROOM, 200);
     let (_, other) = bench.crowd(OTHER, 1).remove(0);
@@ -410,7 +410,7 @@ fn a_cursor_goes_to_those_who_were_given_what_it_covers() {
 }
 
 #[test]
-fn what_is_pushed_to_a_session_that_resumes_waits_and_what_it_was_told_meanwhile_is_dropped() {
+fn what_is_pushed_to_a_session_that_resumes_waits_and_what_it_was_sent_meanwhile_is_dropped() {
     let mut bench = Bench::new();
     let (key, outbound) = bench.session("minji");
     bench.machine.hold(key);
@@ -423,7 +423,7 @@ fn what_is_pushed_to_a_session_that_resumes_waits_and_what_it_was_told_meanwhile
     bench.machine.deliver_user(&minji, &OutgoingFrame::one(None, Bytes::from_static(b"m")), &[]);
     bench.machine.reached(at(3));
     assert_eq!(cursor_round(&mut bench), Some(3));
-    assert_eq!(received(&outbound), "", "no cursor either: it was not told what it missed");
+    assert_eq!(received(&outbound), "", "no cursor either: it was not sent what it missed");
     bench.machine.release(key, SessionStart::Resumed(through(2)));
     assert_eq!(received(&outbound), "cm");
     bench.deliver(ROOM, 4, "d");
@@ -432,7 +432,7 @@ fn what_is_pushed_to_a_session_that_resumes_waits_and_what_it_was_told_meanwhile
 }
 
 #[test]
-fn what_it_was_told_is_dropped_also_when_it_comes_after_the_release() {
+fn what_it_was_sent_is_dropped_also_when_it_comes_after_the_release() {
     let mut bench = Bench::new();
     let (key, outbound) = bench.session("minji");
     bench.machine.hold(key);
@@ -473,7 +473,7 @@ fn pieces(outbound: &Outbound) -> (usize, String) {
 }
 
 #[test]
-fn frames_that_wait_together_go_in_one_piece_but_to_those_who_were_told_some_of_them() {
+fn frames_that_wait_together_go_in_one_piece_but_to_those_who_were_sent_some_of_them() {
     let mut bench = Bench::new();
     let (_, outbound) = bench.crowd(ROOM, 1).remove(0);
     let (key, resumed) = bench.session("minji");

@@ -1,4 +1,4 @@
-//! The messages that other threads send to a hub. Only the ones that say so are answered.
+//! The messages that other threads send to a hub. Only the ones that say so have a response.
 
 use actix::Message;
 use bytes::Bytes;
@@ -29,7 +29,7 @@ pub struct Deliver {
 pub enum Receivers {
     /// Members and watchers.
     All,
-    /// Only members. If the frame is logged, watchers are told that they may skip its seq.
+    /// Only members. If the frame is logged, watchers are notified that they may skip its seq.
     Members,
     /// Only those who watch, be they members or not.
     Watchers,
@@ -188,11 +188,11 @@ pub struct Notice {
     pub about: UserId,
     /// What has changed.
     pub topic: NoticeTopic,
-    /// The rooms whose members are told.
+    /// The rooms whose members are notified.
     pub rooms: Vec<RoomId>,
-    /// Users who are told in any case.
+    /// Users who are notified in any case.
     pub users: Vec<UserId>,
-    /// Users who are not told.
+    /// Users who are not notified.
     pub except: Vec<UserId>,
     /// The encoded line.
     pub line: Bytes,
@@ -218,7 +218,7 @@ pub struct TransientFrame {
     pub frame: Bytes,
 }
 
-/// From a dispatcher: answered once everything that was sent before it is handled. Mailboxes keep their order.
+/// From a dispatcher: gets a response once everything that was sent before it is handled. Mailboxes keep their order.
 #[derive(Debug, Clone, Copy, Message)]
 #[rtype(result = "()")]
 pub struct Handled;

@@ -1,4 +1,4 @@
-//! Sessions enter and leave rooms, in whichever order the hub hears of it. In these tests an event's seq is its position.
+//! Sessions enter and leave rooms, in whichever order the hub learns of it. In these tests an event's seq is its position.
 
 use bytes::Bytes;
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -25,7 +25,7 @@ fn enters(bench: &mut Bench, seq: u64) -> bool {
 
 fn begin_room(bench: &mut Bench, seq: u64, text: &'static str, through: u64) {
     let pushes = InitialPushes { frames: vec![(at(through), Bytes::from(text))], through: at(through) };
-    bench.machine.begin_room(&jun(), (ROOM, seq), Some(&pushes));
+    bench.machine.begin_room(&jun(), ROOM, seq, Some(&pushes));
 }
 
 fn say(bench: &mut Bench, events: &[(u64, &'static str)]) {
@@ -40,10 +40,10 @@ fn a_room_that_was_entered_comes_with_all_that_was_said_since_once_and_in_order(
     assert!(enters(&mut bench, 2));
     assert!(enters(&mut bench, 2), "it still waits");
     say(&mut bench, &[(1, "early"), (4, "d"), (5, "e")]);
-    assert_eq!((received(&outbound), bench.machine.hears(key, ROOM)), (String::new(), false));
+    assert_eq!((received(&outbound), bench.machine.receives_room(key, ROOM)), (String::new(), false));
     begin_room(&mut bench, 2, "+cd", 4);
     begin_room(&mut bench, 2, "again", 4);
-    assert!(!enters(&mut bench, 2) && bench.machine.hears(key, ROOM));
+    assert!(!enters(&mut bench, 2) && bench.machine.receives_room(key, ROOM));
     say(&mut bench, &[(6, "f")]);
     assert_eq!(received(&outbound), "+cdef");
 }
@@ -57,7 +57,7 @@ fn nothing_is_pushed_behind_the_event_by_which_a_user_left() {
     assert_eq!(bench.machine.leave_user(&jun(), ROOM, 3).lost, [ROOM]);
     assert!(enters(&mut bench, 2), "the list is late");
     say(&mut bench, &[(4, "secret")]);
-    assert_eq!(bench.machine.begin_room(&jun(), (ROOM, 2), None).lost, [ROOM]);
+    assert_eq!(bench.machine.begin_room(&jun(), ROOM, 2, None).lost, [ROOM]);
     assert_eq!(received(&outbound), "kicked");
 }
 
@@ -94,7 +94,7 @@ fn a_late_leaving_does_not_end_a_later_stay() {
 }
 
 #[test]
-fn a_session_that_has_heard_a_part_of_a_stay_that_it_was_not_told_of_resumes() {
+fn a_session_that_has_received_a_part_of_a_stay_that_it_was_not_notified_of_resumes() {
     let mut bench = Bench::new();
     let (key, outbound) = bench.session("jun");
     bench.machine.join(key, ROOM, 2);
@@ -173,8 +173,8 @@ fn what_a_resume_brought_from_a_new_shard_is_dropped_when_it_comes_by_the_feed_o
         bench.deliver(room, seq, text);
     }
     bench.settle();
-    let mut told = Positions::start_of(slots);
-    told.advance(child, 2);
-    bench.machine.release(key, SessionStart::Resumed(told));
+    let mut resumed_at = Positions::start_of(slots);
+    resumed_at.advance(child, 2);
+    bench.machine.release(key, SessionStart::Resumed(resumed_at));
     assert_eq!(received(&outbound), "c");
 }

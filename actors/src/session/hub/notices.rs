@@ -41,7 +41,7 @@ impl Notices {
     pub(super) fn take(&mut self, frame: impl Fn(&[Bytes]) -> Bytes) -> Vec<(SessionKey, Bytes)> {
         let Self { lines, owed, .. } = std::mem::take(self);
         let mut frames: HashMap<Vec<usize>, Bytes> = HashMap::new();
-        let told = owed.into_iter().map(|(key, owed)| {
+        let by_session = owed.into_iter().map(|(key, owed)| {
             if let Some(frame) = frames.get(&owed) {
                 return (key, frame.clone());
             }
@@ -50,7 +50,7 @@ impl Notices {
             frames.insert(owed, made.clone());
             (key, made)
         });
-        told.collect()
+        by_session.collect()
     }
 }
 
@@ -69,9 +69,9 @@ mod tests {
         })
     }
 
-    fn told(notices: &mut Notices) -> HashMap<SessionKey, String> {
-        let told = notices.take(|lines| lines.concat().into());
-        told.into_iter().map(|(key, frame)| (key, String::from_utf8(frame.to_vec()).unwrap())).collect()
+    fn take_texts(notices: &mut Notices) -> HashMap<SessionKey, String> {
+        let frames = notices.take(|lines| lines.concat().into());
+        frames.into_iter().map(|(key, frame)| (key, String::from_utf8(frame.to_vec()).unwrap())).collect()
     }
 
     #[test]
@@ -83,14 +83,14 @@ mod tests {
         add(&mut notices, "minji", "minji came. ", &[one, one]);
         add(&mut notices, "haneul", "haneul came. ", &[one, two]);
         add(&mut notices, "minji", "minji went. ", &[two]);
-        let received = told(&mut notices);
+        let received = take_texts(&mut notices);
         assert_eq!(received[&one], "minji came. haneul came. ");
         assert_eq!(received[&two], "haneul came. minji went. ");
-        assert_eq!(told(&mut notices), HashMap::new());
+        assert_eq!(take_texts(&mut notices), HashMap::new());
     }
 
     #[test]
-    fn what_is_said_to_one_changes_nothing_of_what_others_are_told() {
+    fn what_is_said_to_one_changes_nothing_of_what_others_are_sent() {
         let (mut notices, [one, two]) = (Notices::default(), keys());
         let mut add = |line: &'static str, to: &[SessionKey]| {
             notices.add(&user("minji"), &Bytes::from_static(line.as_bytes()), to.iter().copied());
@@ -100,7 +100,7 @@ mod tests {
         add("idle. ", &[one]);
         add("came. ", &[one]);
         assert_eq!(
-            told(&mut notices),
+            take_texts(&mut notices),
             HashMap::from([(one, "came. ".to_owned()), (two, "hidden. ".to_owned())])
         );
     }

@@ -3,7 +3,7 @@
 //! They go out in *runs*: the hub goes round the room's members and gives each all frames of the run (up to
 //! [`RUN_FRAMES_MAX`] and [`RUN_BYTES_MAX`]) in one piece. A frame joins the run at whichever member is next, and leaves
 //! it after one full round. So a write carries all that its member lacks, and no frame waits for a round to end. The
-//! members between two places where a frame leaves, or the list ends, are a *stretch*.
+//! members between two points where a frame leaves, or the list ends, are a *stretch*.
 //!
 //! A room may be *held* until a tick for three reasons. It has used up its write rate (`write_pacing`), perhaps in the
 //! middle of a run. Its frames are gathered, to be merged into one. Or it has a *head*, which replaces all events up to
@@ -94,7 +94,9 @@ impl RoomFeed {
         &mut self,
         frame: OutgoingFrame,
         pace: DeliveryPace,
-        (tick, gathered_until, writes): (u64, u64, Writes),
+        tick: u64,
+        gathered_until: u64,
+        writes: Writes,
     ) -> usize {
         if frame.at.is_none()
             && let Some(head) = self.head.take_if(|head| head.due == 0)
@@ -152,7 +154,7 @@ impl RoomFeed {
         }
     }
 
-    /// Lets the waiting frames join the run, if they may go and fit. This happens at the hub's turn, not with the first
+    /// Lets the waiting frames join the run, if they may go and fit. This happens in the hub's batch, not with the first
     /// frame, so that frames that come before the batch go out with it.
     pub(super) fn begin(&mut self) {
         while self.goes

@@ -31,7 +31,7 @@ pub(super) struct HubRoom {
     pub(super) members: Vec<u32>,
     holes: usize,
     last_seq: u64,
-    /// The seqs of the newest events, if watchers do not get them and have not been told so.
+    /// The seqs of the newest events, if watchers do not get them and have got no `skip` for them.
     pub(super) skipped: Option<RangeInclusive<u64>>,
     /// No member's user has entered the room by a later seq. A feed that lags brings earlier events too.
     pub(super) entered_seq_max: u64,
@@ -131,7 +131,8 @@ impl HubRooms {
         index: u32,
         seq: Option<u64>,
         frame: OutgoingFrame,
-        (pace, tick): (DeliveryPace, u64),
+        pace: DeliveryPace,
+        tick: u64,
     ) -> (FrameQueued, usize) {
         let dropped = (FrameQueued::Dropped, 0);
         let pacing = self.pacing;
@@ -145,7 +146,8 @@ impl HubRooms {
         }
         let (is_first, writes) = (room.feed.is_none(), pacing.writes(room.listeners(), pace));
         let feed = room.feed.get_or_insert_with(|| Box::new(RoomFeed::new(writes)));
-        let superfluous = feed.push(frame, pace, (tick, tick + writes.gather_ticks(pacing), writes));
+        let gathered_until = tick + writes.gather_ticks(pacing);
+        let superfluous = feed.push(frame, pace, tick, gathered_until, writes);
         let fed = match (is_first || room.held, feed.goes()) {
             (true, true) => {
                 room.held = false;
@@ -193,8 +195,8 @@ impl HubRooms {
         let room = self.get(index)?;
         let at = room.members.iter().position(|other| *other == member)?;
         if room.feed.is_some() {
-            if let Some(place) = room.members.get_mut(at) {
-                *place = HOLE;
+            if let Some(slot) = room.members.get_mut(at) {
+                *slot = HOLE;
                 room.holes += 1;
             }
         } else {

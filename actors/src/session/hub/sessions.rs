@@ -29,7 +29,7 @@ pub(super) struct HubSession {
     pub(super) rooms: Vec<(u32, u64)>,
     /// The rooms that the user has just entered.
     pub(super) entered: Vec<EnteredRoom>,
-    /// The rooms of which it was not known, when `connect` was answered, from where on they are pushed. Sorted.
+    /// The rooms of which it was not known, when `connect` got its response, from where on they are pushed. Sorted.
     pub(super) not_begun: Box<[RoomId]>,
     /// The rooms that it watches.
     pub(super) watches: Vec<RoomWatch>,

@@ -52,7 +52,7 @@ fn grant(bench: &mut Bench, crowds: &Crowds, key: SessionKey, seq: u64) -> bool 
 }
 
 #[test]
-fn a_watcher_gets_what_follows_its_page_and_is_told_what_it_may_skip() {
+fn a_watcher_gets_what_follows_its_page_and_is_sent_what_it_may_skip() {
     let (mut bench, crowds) = (bench(), Crowds::new());
     let (key, outbound) = bench.session("jun");
     assert_eq!(bench.machine.begin_watch(key, ROOM).unwrap().gained, [ROOM]);

@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_pause_all_hear_at_once_and_then_some_each_tick() {
+    fn after_a_pause_all_receive_at_once_and_then_some_each_tick() {
         let pacing = busy(20_000);
         let mut writes = pacing.writes(2_500, DeliveryPace::AtOnce);
         assert_eq!(taken(&mut writes), 2_500);

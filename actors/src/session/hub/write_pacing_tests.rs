@@ -82,8 +82,8 @@ impl World {
 
     /// Checks that each listener gets one event after the other, and has everything that a cursor would
     /// cover.
-    fn look(&mut self) {
-        let told = self.bench.told();
+    fn check(&mut self) {
+        let delivered = self.bench.delivered_pos();
         for listener in &mut self.listeners {
             for frame in frames(&listener.outbound) {
                 listener.received.extend(frame.split('/').map(|seq| seq.parse::<u64>().unwrap()));
@@ -97,11 +97,11 @@ impl World {
                 "{received:?} behind {}",
                 listener.came
             );
-            let covered = told.min(listener.went.unwrap_or(u64::MAX));
+            let covered = delivered.min(listener.went.unwrap_or(u64::MAX));
             let through = received.last().copied().unwrap_or(0).max(listener.came);
             assert!(
                 through >= covered,
-                "a cursor of {told} for somebody who came at {}: {received:?}",
+                "a cursor of {delivered} for somebody who came at {}: {received:?}",
                 listener.came
             );
         }
@@ -110,7 +110,7 @@ impl World {
 
 proptest! {
     #[test]
-    fn everybody_hears_everything_once_in_order(
+    fn everybody_receives_everything_once_in_order(
         steps in steps(),
         room_writes_per_s in prop_oneof![Just(0), Just(200), Just(800), Just(2_400)],
         crowd in 0..12_u8,
@@ -135,16 +135,16 @@ proptest! {
                 Step::Go(_) => {}
                 Step::Mark => world.mark(),
             }
-            world.look();
+            world.check();
         }
         world.bench.work();
         world.mark();
         world.bench.tick(LONG);
         world.mark();
         world.bench.tick(LONG);
-        world.look();
+        world.check();
         prop_assert!(!world.bench.machine.has_held_rooms(), "all has gone, and nobody waits for a tick");
-        prop_assert_eq!((world.bench.backlog.bytes(), world.bench.told()), (0, world.last));
+        prop_assert_eq!((world.bench.backlog.bytes(), world.bench.delivered_pos()), (0, world.last));
         for listener in &world.listeners {
             let through = listener.went.unwrap_or(world.last);
             let due = listener.came + 1..=through;

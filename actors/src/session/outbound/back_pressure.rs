@@ -13,7 +13,7 @@ impl Outbound {
     pub fn set_expected(&self, bytes: usize) {
         self.0.expected.set(u32::try_from(bytes).unwrap_or(u32::MAX));
         if bytes == 0 {
-            self.all_answered();
+            self.all_responded();
         }
         self.go_on();
     }

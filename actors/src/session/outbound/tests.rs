@@ -242,7 +242,7 @@ fn a_close_code_means_what_the_registry_says_or_is_not_in_it() {
 }
 
 #[test]
-fn a_close_waits_for_the_answer_to_the_command_that_caused_it() {
+fn a_close_waits_for_the_response_to_the_command_that_caused_it() {
     let outbound = Outbound::new(100);
     outbound.hold_close();
     outbound.close_after_queue(Close::REVOKED);

@@ -11,14 +11,15 @@ use super::level::{ShedLevel, ShedSteps};
 /// Rooms that are measured at most. A further one is shed only after another has become idle; with so many
 /// busy rooms each is small.
 const ROOMS_MAX: usize = 16_384;
-/// The load is averaged over this many looks.
+/// The load is averaged over this many polls.
 const POLLS: usize = 5;
 /// A shorter window counts as this long, because a load that has just begun is no rate yet.
 const WINDOW_MS_MIN: u64 = 500;
 /// The shortest and longest time over which clients spread their reads after a head.
-const SPREAD_MS: (u64, u64) = (1_000, 30_000);
+const SPREAD_MS_MIN: u64 = 1_000;
+const SPREAD_MS_MAX: u64 = 30_000;
 
-/// A room's deliveries on this node since the last look, as if nothing were shed.
+/// A room's deliveries on this node since the last poll, as if nothing were shed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Demand {
     /// Logged events times listeners.
@@ -50,25 +51,25 @@ pub(crate) struct WatchedRoom {
 #[derive(Debug, Default)]
 pub(crate) struct BusyRooms {
     rooms: HashMap<RoomId, RoomDemand>,
-    looked_ms: Option<u64>,
+    polled_ms: Option<u64>,
 }
 
 #[derive(Debug, Default)]
 struct RoomDemand {
-    polls: [DemandLook; POLLS],
+    polls: [DemandSample; POLLS],
     ladder: Ladder,
     taken: ShedSteps,
     listeners: u64,
 }
 
 #[derive(Debug, Clone, Copy, Default)]
-struct DemandLook {
+struct DemandSample {
     deliveries: u64,
     took_ms: u64,
 }
 
 impl BusyRooms {
-    /// Takes the deliveries since the last look. Returns the changes, and the current state of all measured
+    /// Takes the deliveries since the last poll. Returns the changes, and the current state of all measured
     /// rooms.
     pub(crate) fn poll(
         &mut self,
@@ -76,8 +77,8 @@ impl BusyRooms {
         limits: &ShedLimits,
         now_ms: u64,
     ) -> (Vec<ShedChange>, Vec<WatchedRoom>) {
-        let took_ms = now_ms.saturating_sub(self.looked_ms.replace(now_ms).unwrap_or(now_ms));
-        // While no room is busy there are no looks, but the deliveries are from the last moment anyway.
+        let took_ms = now_ms.saturating_sub(self.polled_ms.replace(now_ms).unwrap_or(now_ms));
+        // While no room is busy there are no polls, but the deliveries are from the last moment anyway.
         let took_ms = took_ms.min(WINDOW_MS_MIN);
         for room in demands.keys() {
             if self.rooms.len() < ROOMS_MAX {
@@ -107,11 +108,11 @@ impl BusyRooms {
 }
 
 impl RoomDemand {
-    /// Deliveries a second over the last looks.
+    /// Deliveries a second over the last polls.
     fn load(&mut self, demand: Demand, took_ms: u64) -> u64 {
         self.polls.rotate_right(1);
         if let Some(newest) = self.polls.first_mut() {
-            *newest = DemandLook { deliveries: demand.deliveries, took_ms };
+            *newest = DemandSample { deliveries: demand.deliveries, took_ms };
         }
         if demand.listeners > 0 {
             self.listeners = demand.listeners;
@@ -122,8 +123,7 @@ impl RoomDemand {
     }
 
     fn spread_ms(&self, limits: &ShedLimits) -> u64 {
-        let (least, most) = SPREAD_MS;
         let whole = self.listeners.saturating_mul(1_000) / u64::from(limits.pages_per_s.max(1));
-        whole.clamp(least, most)
+        whole.clamp(SPREAD_MS_MIN, SPREAD_MS_MAX)
     }
 }

@@ -24,10 +24,10 @@ struct LevelTable {
     demands: Mutex<HashMap<RoomId, Demand>>,
     watched: Mutex<HashMap<RoomId, ShedStatus>>,
     counted: Notify,
-    /// Whether others have waited for a thread that delivers since the last look.
+    /// Whether others have waited for a thread that delivers since the last poll.
     others_wait: AtomicBool,
     /// Whether a shedder reads the counted deliveries.
-    looked_at: AtomicBool,
+    is_counting: AtomicBool,
 }
 
 #[derive(Debug, Clone)]
@@ -70,7 +70,7 @@ impl ShedTable {
 
     /// Adds a hub's deliveries since its last report, as if nothing were shed, and whether others wait for its thread.
     pub(crate) fn count(&self, demands: impl Iterator<Item = (RoomId, Demand)>, others_wait: bool) {
-        if !self.0.looked_at.load(Ordering::Acquire) {
+        if !self.0.is_counting.load(Ordering::Acquire) {
             return;
         }
         if others_wait {
@@ -86,13 +86,13 @@ impl ShedTable {
     }
 
     /// A shedder reads the deliveries from now on.
-    pub(crate) fn poll(&self) {
-        self.0.looked_at.store(true, Ordering::Release);
+    pub(crate) fn start_counting(&self) {
+        self.0.is_counting.store(true, Ordering::Release);
     }
 
     /// The shedder has stopped: nothing is shed in any room any more.
     pub(crate) fn forgo(&self) {
-        self.0.looked_at.store(false, Ordering::Release);
+        self.0.is_counting.store(false, Ordering::Release);
         self.0.demands.lock().clear();
         self.0.watched.lock().clear();
         self.0.rooms.write().clear();

@@ -26,7 +26,7 @@ const LIMITS: ShedLimits = ShedLimits {
 };
 const POLL_MS: u64 = 100;
 
-/// The level after each of several looks at a constant load, and the time after them.
+/// The level after each of several polls at a constant load, and the time after them.
 fn polls(
     ladder: &mut Ladder,
     load: u64,
@@ -131,18 +131,18 @@ fn a_step_that_is_never_taken_is_passed_over() {
 }
 
 #[test]
-fn a_room_is_told_of_each_step_with_what_is_taken_and_over_how_long_to_read() {
+fn a_room_is_notified_of_each_step_with_what_is_taken_and_over_how_long_to_read() {
     let mut crowd = BusyRooms::default();
-    let mut told: Vec<ShedChange> = Vec::new();
+    let mut changes: Vec<ShedChange> = Vec::new();
     for poll in 0..40 {
-        // The load grows with each look.
+        // The load grows with each poll.
         let demand = Demand { deliveries: 5 * poll, listeners: 500 };
-        told.extend(crowd.poll(HashMap::from([(ROOM, demand)]), &LIMITS, poll * POLL_MS).0);
+        changes.extend(crowd.poll(HashMap::from([(ROOM, demand)]), &LIMITS, poll * POLL_MS).0);
     }
-    let levels: Vec<ShedLevel> = told.iter().map(|change| change.level).collect();
+    let levels: Vec<ShedLevel> = changes.iter().map(|change| change.level).collect();
     assert_eq!(levels, ShedClass::ALL.map(Some));
-    assert!(told.iter().all(|change| change.spread_ms == 5_000), "{told:?}");
-    assert_eq!(told[2].taken.classes(), [ShedClass::Typing, ShedClass::Presence, ShedClass::Receipts]);
+    assert!(changes.iter().all(|change| change.spread_ms == 5_000), "{changes:?}");
+    assert_eq!(changes[2].taken.classes(), [ShedClass::Typing, ShedClass::Presence, ShedClass::Receipts]);
     let (mut watched, mut back) = (Vec::new(), Vec::new());
     for poll in 40..240 {
         let (changes, now) = crowd.poll(HashMap::new(), &LIMITS, poll * POLL_MS);

@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn last_activity_is_told_of_those_who_are_not_active() {
+    fn last_activity_is_shown_of_those_who_are_not_active() {
         let of =
             |state, since| VisiblePresence::of(state, since, &row(Visibility::Visible), 50).last_active_ms;
         assert_eq!(of(Availability::Online, Some(40)), None);

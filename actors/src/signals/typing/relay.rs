@@ -35,8 +35,8 @@ impl TypingRelay {
     }
 
     /// Sends a notice to all listeners of the room except the device that types.
-    pub(crate) fn tell(&self, room: RoomId, user: UserId, session: SessionId, typing: Typing) {
-        self.0.tell(&TypingNotice { room, user, session, typing });
+    pub(crate) fn broadcast(&self, room: RoomId, user: UserId, session: SessionId, typing: Typing) {
+        self.0.broadcast(&TypingNotice { room, user, session, typing });
     }
 }
 

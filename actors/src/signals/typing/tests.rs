@@ -32,14 +32,15 @@ async fn types(yard: &TestNode, typing: Typing) -> Result<Result<(), Refusal>, A
 }
 
 #[test]
-fn all_listeners_but_the_device_itself_are_told_at_once() {
+fn all_listeners_but_the_device_itself_are_notified_at_once() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         let (mut phone, mut laptop) = (listen(&yard, &cluster, PHONE), listen(&yard, &cluster, LAPTOP));
         types(&yard, Typing::On).await.unwrap().unwrap();
         types(&yard, Typing::Off).await.unwrap().unwrap();
-        wait_until("the laptop hears", LIMIT, || laptop.heard() == "jun types: On\njun types: Off\n").await;
-        assert_eq!(phone.heard(), "");
+        wait_until("the laptop hears", LIMIT, || laptop.received() == "jun types: On\njun types: Off\n")
+            .await;
+        assert_eq!(phone.received(), "");
         yard.actors.stop().await;
     });
 }
@@ -63,7 +64,7 @@ fn too_large_a_room_and_too_fast_a_typist_are_refused() {
 }
 
 #[test]
-fn it_is_told_on_all_nodes_whichever_leads() {
+fn it_is_sent_on_all_nodes_whichever_leads() {
     run(async {
         let (one, two): (Arc<FakeCluster>, _) = (FakeCluster::new(1), FakeCluster::of_node(2, 1));
         two.leader.send_replace(Leader::Node(1));
@@ -74,7 +75,7 @@ fn it_is_told_on_all_nodes_whichever_leads() {
         types(&second, Typing::On).await.unwrap().unwrap();
         types(&first, Typing::Off).await.unwrap().unwrap();
         let both = "jun types: On\njun types: Off\n";
-        wait_until("both hear", LIMIT, || here.heard() == both && there.heard() == both).await;
+        wait_until("both hear", LIMIT, || here.received() == both && there.received() == both).await;
         one.unlink(&two);
         assert!(types(&second, Typing::On).await.is_err(), "nobody waits for a leader with this");
         first.actors.stop().await;

@@ -70,7 +70,7 @@ impl LiveShared {
         let mut machine = self.machine.lock();
         let (answer, part) = machine.on(request, opening, self.started.elapsed())?;
         // Under the lock, so that parts leave in their order.
-        part.iter().for_each(|part| self.relay.tell(part));
+        part.iter().for_each(|part| self.relay.broadcast(part));
         Ok(answer)
     }
 

@@ -169,6 +169,6 @@ impl SessionShared {
 
     /// Whether the session gets the events of a room as they come.
     fn hears(&self, room: RoomId) -> bool {
-        self.with_registration(|hub, key| hub.hears(key, room).now_or_never()).flatten().is_some()
+        self.with_registration(|hub, key| hub.wait_for_room(key, room).now_or_never()).flatten().is_some()
     }
 }

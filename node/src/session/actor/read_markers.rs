@@ -19,7 +19,7 @@ impl SessionShared {
         request: &Request,
     ) -> Option<impl Future<Output = ()> + use<>> {
         let is_marker = matches!(request, Request::MarkRead(_) | Request::MarkReceived(_));
-        (is_marker && self.link.outbound().take_answered_in_turn()).then(|| {
+        (is_marker && self.link.outbound().take_responded_in_batch()).then(|| {
             let (live, released) = (Rc::clone(self), Rc::new(Notify::new()));
             self.waiting_marker.set(Some(Rc::clone(&released)));
             async move {

@@ -17,8 +17,8 @@ impl DispatcherState {
     ) {
         for (room, user, mark) in receipts {
             let has_listeners = self.dispatcher.table.lock().is_listened_to(&room);
-            let told = has_listeners && !self.parts.hubs.levels().sheds(&room, ShedClass::Receipts);
-            if told && self.receipts.add(room, user, mark) == Gathered::First {
+            let is_pushed = has_listeners && !self.parts.hubs.levels().sheds(&room, ShedClass::Receipts);
+            if is_pushed && self.receipts.add(room, user, mark) == Gathered::First {
                 myself.send_after(GATHER_FOR, || DispatcherMessage::SendReceipts);
             }
         }
@@ -30,7 +30,7 @@ impl DispatcherState {
         let table = self.dispatcher.table.lock();
         for ((room, user), mark) in receipts {
             let frame = self.parts.encoder.receipt(&room, &user, mark.read_seq, mark.received_seq);
-            table.hubs(&room).for_each(|hub| sink.tell(hub, room, &frame));
+            table.hubs(&room).for_each(|hub| sink.send_to_members(hub, room, &frame));
         }
     }
 }

@@ -113,7 +113,9 @@ impl HubMachine {
             }
             let wrote = match &what {
                 SessionPass::Sweep(now) => check_heartbeat(session, *now, &self.options),
-                SessionPass::Cursor { told, frame, encode } => session.give_cursor(told, frame, &**encode),
+                SessionPass::Cursor { positions, frame, encode } => {
+                    session.give_cursor(positions, frame, &**encode)
+                }
             };
             *checks = checks.saturating_sub(if wrote { CHECKS_PER_WRITE } else { 1 });
         }

@@ -1,6 +1,6 @@
 //! Which session is in which room.
 //!
-//! Three sources tell of that, in any order: the session that opens and reads its user's room list, the feed of the user's
+//! Three sources report that, in any order: the session that opens and reads its user's room list, the feed of the user's
 //! shard, and the room's own log. So each names the seq of its event, and the newest wins. The list that a session has read
 //! counts up to its position; later entries count as they come.
 
@@ -56,7 +56,7 @@ impl HubMachine {
     }
 
     /// Whether a session gets the frames of a room as they come.
-    pub(in crate::session::hub) fn hears(&mut self, key: SessionKey, room: RoomId) -> bool {
+    pub(in crate::session::hub) fn receives_room(&mut self, key: SessionKey, room: RoomId) -> bool {
         self.sessions.by_key(key).is_some_and(|session| !session.awaits_initial_pushes(room))
             && self.entered_seq(key.index, room).is_some()
     }
@@ -97,7 +97,8 @@ impl HubMachine {
     pub(in crate::session::hub) fn begin_room(
         &mut self,
         user: &UserId,
-        (room, seq): (RoomId, u64),
+        room: RoomId,
+        seq: u64,
         pushes: Option<&InitialPushes>,
     ) -> RoomChanges {
         let mut changes = RoomChanges::default();
@@ -121,7 +122,7 @@ impl HubMachine {
         let is_listed = self.sessions.by_index(index).is_none_or(|session| pos <= session.list_pos);
         let known = self.entered_seq(index, room);
         let is_new = !is_listed && known.is_none_or(|known| known < seq);
-        // The user left and came back just before the session opened, and it has heard a part of the new stay.
+        // The user left and came back just before the session opened, and it has received a part of the new stay.
         let has_received = is_new && known.is_some() && self.rooms.last_seq(room) > seq;
         if let Some(session) = self
             .sessions
@@ -182,7 +183,8 @@ impl HubMachine {
         let Some(at) = session.rooms.iter().position(|(other, known)| *other == room && *known < seq) else {
             return;
         };
-        let ((_, entered_seq), due) = (session.rooms.swap_remove(at), self.rooms.due(room, index));
+        let (_, entered_seq) = session.rooms.swap_remove(at);
+        let due = self.rooms.due(room, index);
         due.iter()
             .flat_map(|frame| frame.since(entered_seq))
             .for_each(|frame| session.put_of_room(id, frame));

@@ -74,7 +74,7 @@ impl HubMachine {
         session.outbound.wake();
     }
 
-    /// Ends a watch without telling the client. Repeats do nothing.
+    /// Ends a watch without notifying the client. Repeats do nothing.
     pub(in crate::session::hub) fn unwatch(&mut self, key: SessionKey, room: RoomId) -> RoomChanges {
         let mut changes = RoomChanges::default();
         if self.sessions.by_key(key).is_some() {

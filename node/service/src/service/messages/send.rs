@@ -89,7 +89,7 @@ impl PendingCommand {
     /// Waits for the answer: the message is on stable storage, or an error.
     pub async fn sent(self) -> Result<Sent, ServiceError> {
         let Self(command, retry) = self;
-        let reply = match (command.answered().await?, retry) {
+        let reply = match (command.wait().await?, retry) {
             (Err(Refusal::CidConflict), Some(retry)) => Box::pin(retry.answer()).await?,
             // The room tells a former member of no conflict.
             (Err(refusal @ (Refusal::NoRoom | Refusal::NotMember)), Some(retry)) => {

@@ -59,7 +59,7 @@ impl Service {
         }
         self.change_staff_as(by, op).await?;
         self.check_suspension_has_arrived(&user).await?;
-        self.0.session_ends.tell_all_nodes(&user).await;
+        self.0.session_ends.close_on_all_nodes(&user).await;
         Ok(())
     }
 
