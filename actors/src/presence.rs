@@ -205,8 +205,8 @@ impl PresenceHandle {
             PresenceChanged::No => {}
             PresenceChanged::Unknown => {
                 for node in inner.core.cluster.client_nodes() {
-                    let (core, news) =
-                        (inner.core.clone(), PresenceUpdate::Attend(user.clone(), session, attention));
+                    let core = inner.core.clone();
+                    let news = PresenceUpdate::Attend(user.clone(), session, attention);
                     tokio::spawn(async move {
                         // If this is lost, the session's next report replaces it.
                         let _ = node_exchange::send_updates(&core, node, vec![news]).await;

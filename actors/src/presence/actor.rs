@@ -154,7 +154,8 @@ impl PresenceEntry {
         match effect {
             None => self.rest(),
             Some(PresenceEffect::Announce) => {
-                let (core, user) = (self.core.clone(), self.user.clone());
+                let core = self.core.clone();
+                let user = self.user.clone();
                 let row = async move { core.row(&user).await };
                 // The entry takes no message until the announcement is out, which keeps announcements in
                 // order.

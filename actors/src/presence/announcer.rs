@@ -237,7 +237,8 @@ impl Announcer {
 
 /// Sends a change to the holders of its rooms and users and, unless those pass it on, to the nodes that their leaders have named.
 fn send(core: &PresenceCore, change: &ObservedChange, found: &ListenerResponses) {
-    let (slots, mut holders) = (core.cluster.slots(), BTreeMap::new());
+    let slots = core.cluster.slots();
+    let mut holders = BTreeMap::new();
     core.send_to(change, |topic| {
         let (shard, query) = match topic {
             FeedTopic::Room(room) => (slots.of_room(room), core.query_of(room)),

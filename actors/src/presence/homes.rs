@@ -26,7 +26,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Follows the splits, and the leadership of each shard, as long as presence exists.
 pub(super) fn follow_shards(inner: &Arc<PresenceShared>) -> TaskGuard {
-    let (cluster, inner) = (&inner.core.cluster, Arc::downgrade(inner));
+    let cluster = &inner.core.cluster;
+    let inner = Arc::downgrade(inner);
     cluster.known_shards().for_each(cluster.supervisor(), move |id| {
         let inner = inner.upgrade()?;
         inner.split_shards();

@@ -121,7 +121,8 @@ impl ObservedQueue {
 
     /// Takes as many changes as fit into one message.
     pub(super) fn take(&mut self) -> Vec<ObservedChange> {
-        let (mut taken, before) = (Vec::new(), self.weight);
+        let mut taken = Vec::new();
+        let before = self.weight;
         while before - self.weight < MESSAGE_WEIGHT
             && let Some((_, changes)) = self.by_user.pop_first()
         {

@@ -132,7 +132,8 @@ impl PresenceCore {
 
     /// Sends a change of a home on this node to the nodes that `nodes_of` names for its rooms and users.
     pub(super) fn send_to(&self, change: &ObservedChange, nodes_of: impl FnMut(&FeedTopic) -> Vec<u64>) {
-        let (mut parts, shard) = (change.by_node(nodes_of), self.shard_of(&change.user));
+        let mut parts = change.by_node(nodes_of);
+        let shard = self.shard_of(&change.user);
         // In a small cluster each node also learns that nobody is to be notified, and so repeats nothing after a fault.
         if parts.is_empty() && change.kind == ChangeKind::Announced && self.is_on_all_nodes(shard) {
             parts.extend(self.cluster.holders(shard).into_iter().map(|node| (node, change.clone())));
@@ -172,9 +173,11 @@ impl PresenceCore {
     fn pass_on(&self, change: &ObservedChange) {
         let slots = self.cluster.slots();
         let watchers = |topic: &FeedTopic| {
-            let (shard, mut nodes) = (topic.shard(slots), self.cluster.watchers_of(topic));
+            let shard = topic.shard(slots);
+            let mut nodes = self.cluster.watchers_of(topic);
             if !change.kind.is_for_tableless() && !nodes.is_empty() {
-                let (leads, holders) = (self.leader_of(shard) == Leader::Here, self.cluster.holders(shard));
+                let leads = self.leader_of(shard) == Leader::Here;
+                let holders = self.cluster.holders(shard);
                 nodes.retain(|node| !leads && !holders.contains(node));
             }
             nodes

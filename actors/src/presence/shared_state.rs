@@ -122,7 +122,8 @@ impl PresenceCore {
 
     /// Makes the splits that the cluster knows of. Returns the users whose home was on this node until now.
     pub(super) fn split_shards(&self) -> Vec<UserId> {
-        let (known, mut homeless) = (self.cluster.slots(), Vec::new());
+        let known = self.cluster.slots();
+        let mut homeless = Vec::new();
         if self.slots().shards() >= known.shards() {
             return homeless;
         }
@@ -227,7 +228,9 @@ impl PresenceCore {
     /// or if it has no leader within the time limit of a command.
     pub(super) fn remember(&self, user: &UserId, last_active_ms: u64) {
         let op = AccountOp::Presence(PresenceOp::WentOffline { last_active_ms });
-        let (cluster, shard, user) = (self.cluster.clone(), self.shard_of(user), user.clone());
+        let cluster = self.cluster.clone();
+        let shard = self.shard_of(user);
+        let user = user.clone();
         tokio::spawn(async move {
             if let Err(error) = cluster.propose(shard, Op::User { user, op }).await {
                 tracing::debug!(%error, "when a user was active last is not stored");

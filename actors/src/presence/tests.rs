@@ -231,16 +231,16 @@ fn contacts_are_notified_wherever_they_are_and_who_is_blocked_is_not_notified_ev
         let circle = Observers { contacts: vec![haneul.clone()], blocked: vec![user("jun")] };
         cluster.circles.lock().insert(minji.clone(), circle);
         yard.actors.presence().opened(&minji, PHONE);
-        expect_lines(&mut contact, "the contact hears", "minji online\n").await;
+        expect_lines(&mut contact, "the contact is notified", "minji online\n").await;
         let circle = Observers { contacts: vec![haneul.clone()], blocked: Vec::new() };
         cluster.circles.lock().insert(minji.clone(), circle);
         cluster.features.lock().set(Feature::Presence, row::Switch::Off);
         yard.actors.presence().attend(&minji, PHONE, Attention::Away);
         // When the contact has got the change, it is already decided who else gets it.
-        expect_lines(&mut contact, "the contact hears", "minji online\nminji idle\n").await;
+        expect_lines(&mut contact, "the contact is notified", "minji online\nminji idle\n").await;
         cluster.features.lock().set(Feature::Presence, row::Switch::On);
         yard.actors.presence().attend(&minji, PHONE, Attention::Active);
-        expect_lines(&mut jun, "jun hears what is sent in rooms with presence", "minji online\n").await;
+        expect_lines(&mut jun, "jun receives what is sent in rooms with presence", "minji online\n").await;
         yard.actors.stop().await;
     });
 }
@@ -292,7 +292,7 @@ fn who_is_on_one_node_is_online_on_all_wherever_the_home_is() {
         let (minji, haneul) = (user("minji"), user("haneul"));
         first.actors.presence().opened(&minji, PHONE);
         second.actors.presence().opened(&haneul, PHONE);
-        wait_until("jun hears", LIMIT, || jun.received() == "minji online\n").await;
+        wait_until("jun is notified", LIMIT, || jun.received() == "minji online\n").await;
         wait_until("both know", LIMIT, || is_online(&second, &minji) && is_online(&first, &haneul)).await;
         assert_eq!(second.actors.meter().read().users_online, 1, "counted where the connection is");
         first.actors.presence().closed(&minji, PHONE);

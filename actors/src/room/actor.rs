@@ -224,7 +224,8 @@ impl RoomActorState {
     }
 
     fn is_leader(&self) -> bool {
-        let (cluster, shard) = (&self.context.cluster, self.context.shard);
+        let cluster = &self.context.cluster;
+        let shard = self.context.shard;
         cluster.slots().of_room(&self.room) == shard
             && cluster.leader(shard).is_ok_and(|leader| *leader.borrow() == Leader::Here)
     }
@@ -245,7 +246,8 @@ impl RoomActorState {
             Err(refused) => return response.send(Err(refused)),
         };
         let members_max = self.context.options.typing.room_members_max;
-        let (context, room) = (self.context.clone(), self.room);
+        let context = self.context.clone();
+        let room = self.room;
         let mut check = Box::pin(async move {
             let now_ms = context.cluster.now_ms();
             let typist =
@@ -302,7 +304,8 @@ impl RoomActorState {
 
     fn load(&self, events_max: usize, myself: ActorRef<RoomMessage>) {
         self.context.counters.page_read();
-        let (now, room) = (self.context.cluster.reader_now(self.context.shard), self.room);
+        let now = self.context.cluster.reader_now(self.context.shard);
+        let room = self.room;
         tokio::spawn(async move {
             // A replica may be behind what a reader must see. Such a reader gets a read of its own.
             let page = match now {

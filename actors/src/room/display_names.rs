@@ -67,7 +67,8 @@ fn start_copy(context: &Arc<ShardContext>, room: RoomId, user: &UserId, joining:
     if !context.cluster.supports(Since::Crowds) {
         return;
     }
-    let (context, user) = (Arc::clone(context), user.clone());
+    let context = Arc::clone(context);
+    let user = user.clone();
     let mut task = Box::pin(async move {
         if let Err(error) = copy(&context, room, user, joining).await {
             tracing::debug!(%error, "a display name is copied with a later message");

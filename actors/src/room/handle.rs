@@ -268,7 +268,8 @@ impl RoomActors {
         first: oneshot::Receiver<Result<Outcome, ActorError>>,
         again: impl Fn(u64) -> Option<oneshot::Receiver<Result<Outcome, ActorError>>>,
     ) -> Result<Outcome, ActorError> {
-        let (began, after_ms) = (Instant::now(), self.0.response_timeout_ms);
+        let began = Instant::now();
+        let after_ms = self.0.response_timeout_ms;
         let mut response = self.wait_for_response(room, began, first).await;
         while matches!(response, Err(ActorError::Cluster(ClusterError::NotLeader { .. }))) {
             tokio::time::sleep(Duration::from_millis(HANDED_OVER_MS)).await;

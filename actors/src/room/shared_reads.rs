@@ -77,7 +77,8 @@ impl<W> SharedReads<W> {
     /// A reader wants a page.
     pub(super) fn join(&mut self, wanted: PageRequest, reader: W) -> ReadJoined<W> {
         let key = PageKey::of(&wanted);
-        let (full, all_taken) = (self.waiting >= self.waiting_max, self.flights.len() >= FLIGHTS_MAX);
+        let full = self.waiting >= self.waiting_max;
+        let all_taken = self.flights.len() >= FLIGHTS_MAX;
         match self.flights.get_mut(&key) {
             Some(_) if full => ReadJoined::Full(reader),
             Some(flight) => {

@@ -125,7 +125,8 @@ impl SessionLeases {
 
     /// The shards without a lease at `now`, and when the next lease ends.
     pub(crate) fn expired(&self, now: Instant) -> (ExpiredLeases, Option<Instant>) {
-        let (mut expired, mut next) = (Vec::new(), None::<Instant>);
+        let mut expired = Vec::new();
+        let mut next = None::<Instant>;
         let slots = self.slots();
         for shard in slots.all() {
             match self.of(shard).and_then(|end| *end.borrow()).filter(|end| now < self.real_end(*end)) {

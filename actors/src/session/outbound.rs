@@ -332,7 +332,8 @@ impl Outbound {
         let written = {
             let queue = self.0.queue.borrow();
             let mut slices = [IoSlice::new(&[]); BATCH_FRAMES_MAX];
-            let (mut count, mut bytes) = (0, 0);
+            let mut count = 0;
+            let mut bytes = 0;
             let mut skip = self.0.front_sent.get();
             for (slice, frame) in slices.iter_mut().zip(queue.iter()) {
                 if bytes >= BATCH_BYTES_MAX {

@@ -45,8 +45,9 @@ struct Shedder {
 impl Shedder {
     async fn run(self) {
         self.levels.start_counting();
-        let (mut busy_rooms, mut pressure, epoch) =
-            (BusyRooms::default(), NodePressure::default(), Instant::now());
+        let mut busy_rooms = BusyRooms::default();
+        let mut pressure = NodePressure::default();
+        let epoch = Instant::now();
         let mut ticks = tokio::time::interval(POLL_EVERY);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {

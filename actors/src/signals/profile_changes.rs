@@ -56,7 +56,9 @@ impl ProfileChanges {
         hubs: &Hubs,
         encoder: &Arc<dyn FrameEncoder>,
     ) -> (Arc<Self>, TaskGuard) {
-        let (dispatchers, hubs, encoder) = (dispatchers.clone(), hubs.clone(), encoder.clone());
+        let dispatchers = dispatchers.clone();
+        let hubs = hubs.clone();
+        let encoder = encoder.clone();
         let relay = NoticeRelay::new(cluster.clone(), move |notice: &ProfileNotice| {
             let ProfileNotice { about, mut rooms, users, except } = notice.clone();
             rooms.retain(|room| {

@@ -73,7 +73,8 @@ impl Actor for Supervisor {
         myself: ActorRef<SupervisorMessage>,
         parts: SupervisorArguments,
     ) -> Result<SupervisorState, ActorProcessingErr> {
-        let (mut splits, to) = (parts.cluster.known_shards().watch(), myself.clone());
+        let mut splits = parts.cluster.known_shards().watch();
+        let to = myself.clone();
         let splits = parts.cluster.supervisor().start_vital("new shards", async move {
             while splits.changed().await.is_ok() && to.cast(SupervisorMessage::NewShards).is_ok() {}
         });

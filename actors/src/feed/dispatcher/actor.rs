@@ -380,8 +380,10 @@ impl DispatcherState {
     }
 
     fn read_sizes(&mut self, myself: &ActorRef<DispatcherMessage>) {
-        let (rooms, now) = (self.sizes.take(), self.reader_now());
-        let (reads, myself) = (self.reads.clone(), myself.clone());
+        let rooms = self.sizes.take();
+        let now = self.reader_now();
+        let reads = self.reads.clone();
+        let myself = myself.clone();
         tokio::spawn(async move {
             let _permit = reads.acquire_owned().await;
             let mut sizes = Vec::with_capacity(rooms.len());
@@ -443,7 +445,9 @@ impl DispatcherState {
                 let gap = self.dispatcher.table.lock().count_after(&room, after).clamp(1, PAGE_EVENTS);
                 let bytes_max = self.lagging.ask(&room, Instant::now()).min(gap * PAGE_BYTES_EACH);
                 self.counters.heal_read();
-                let (now, reads, myself) = (self.reader_now(), self.reads.clone(), myself.clone());
+                let now = self.reader_now();
+                let reads = self.reads.clone();
+                let myself = myself.clone();
                 tokio::spawn(async move {
                     let _permit = reads.acquire_owned().await;
                     let page = match now {
@@ -473,7 +477,9 @@ impl DispatcherState {
         // Rooms that a split has taken since are looked up by the new dispatcher.
         let slots = self.parts.dispatchers.slots();
         rooms.retain(|room| !slots.has_grown() || slots.of_room(room) == self.parts.shard);
-        let (now, reads, myself) = (self.reader_now(), self.reads.clone(), myself.clone());
+        let now = self.reader_now();
+        let reads = self.reads.clone();
+        let myself = myself.clone();
         tokio::spawn(async move {
             let _permit = reads.acquire_owned().await;
             let tails = match now {

@@ -112,7 +112,8 @@ impl<'a> HubSink<'a> {
 impl Sink for HubSink<'_> {
     fn offer(&mut self, hub: HubId, event: &Arc<RoomEvent>) -> OfferOutcome {
         let (shape, pace) = self.shape(event);
-        let (frame, shard) = (self.frame(event, shape), self.shard);
+        let frame = self.frame(event, shape);
+        let shard = self.shard;
         let to = receivers(&event.row.body, shape);
         let Some(hub) = self.hub(hub) else { return OfferOutcome::Gone };
         let at = FeedPos { shard, pos: event.row.pos };

@@ -74,7 +74,8 @@ impl EventDispatchers {
 
     /// Makes the dispatcher of the shard that follows those of `before`, unless somebody else has.
     fn split_next(&self, before: SlotMap) {
-        let (child, after) = (ShardId(before.shards()), before.with_shards(before.shards() + 1));
+        let child = ShardId(before.shards());
+        let after = before.with_shards(before.shards() + 1);
         let Some(parent) = before.parent(child) else { return };
         let (Some(old), Some(new)) = (self.of_shard(parent), self.of_shard(child)) else { return };
         let Some(mut table) = self.table_by(before, old) else { return };

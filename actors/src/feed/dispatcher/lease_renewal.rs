@@ -123,7 +123,8 @@ impl LeaseRenewal {
 }
 
 async fn run(lease: Arc<LeaseShortcut>, mut changes: watch::Receiver<FeedSummary>) {
-    let (shard, ends) = (lease.shard, &lease.ends);
+    let shard = lease.shard;
+    let ends = &lease.ends;
     let mut done = FeedSummary::default();
     while changes.changed().await.is_ok() {
         let now = *changes.borrow_and_update();

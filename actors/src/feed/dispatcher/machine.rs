@@ -269,7 +269,8 @@ impl DispatcherMachine {
 
     /// The feed has come to these events. Returns their room, unless it is being healed.
     fn extend(&mut self, run: EventRun) -> Option<&mut ListenedRoom> {
-        let (room, before) = (self.rooms.get_mut(&run.room)?, run.after_seq);
+        let room = self.rooms.get_mut(&run.room)?;
+        let before = run.after_seq;
         match room.state {
             ListenState::Unknown { head } => room.begin_at(head.map_or(before, |head| head.min(before))),
             ListenState::Offered { .. } => room.begin_at(before),
@@ -405,7 +406,8 @@ impl ListenedRoom {
 
     /// Offers an event to the hubs for which it is the next one.
     fn offer(&mut self, event: &Arc<RoomEvent>, sink: &mut impl Sink) -> HubFull {
-        let (mut full, is_passed_over) = (HubFull::No, event.row.pos < self.first_pos);
+        let mut full = HubFull::No;
+        let is_passed_over = event.row.pos < self.first_pos;
         self.listeners.retain_mut(|listener| {
             if listener.delivered_seq + 1 != event.seq {
                 return true;

@@ -25,7 +25,8 @@ impl ReadPushes {
     /// Starts the task.
     pub(super) fn start(tasks: &LinkedTasks, parts: UserEventParts, waiting_max: usize) -> Self {
         let (waiting, mut receiver) = mpsc::channel(waiting_max.max(1));
-        let (own, at_once) = (parts.clone(), shard_share(COUNTS_AT_ONCE, parts.cluster.slots().shards()));
+        let own = parts.clone();
+        let at_once = shard_share(COUNTS_AT_ONCE, parts.cluster.slots().shards());
         let task = async move {
             let receiver = stream::poll_fn(|context| receiver.poll_recv(context));
             receiver.for_each_concurrent(at_once, |(user, room)| own.count_and_push(user, room)).await;

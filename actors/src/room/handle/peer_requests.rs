@@ -18,7 +18,8 @@ impl PeerService for RoomsForPeers {
         match RouterRequest::read(&payload) {
             Ok(RouterRequest::Decide(room, user, op)) => {
                 // Called here and not in the future, so that commands keep the order of the requests.
-                let (rooms, response) = (self.0.clone(), self.0.decide_for_peer(room, user, op));
+                let rooms = self.0.clone();
+                let response = self.0.decide_for_peer(room, user, op);
                 async move {
                     let result = rooms.outcome(room, Instant::now(), response).await;
                     Response::of(result).write().map_err(|error| error.to_string())

@@ -61,7 +61,8 @@ impl ReporterShared {
     async fn everywhere(&self, limit: usize) -> HotRooms {
         let limit = limit.min(ROOMS_MAX);
         let nodes = self.cluster.client_nodes();
-        let (mut loads, mut silent) = (self.here(limit), Vec::new());
+        let mut loads = self.here(limit);
+        let mut silent = Vec::new();
         for (node, response) in join_all(nodes.into_iter().map(|node| self.ask(node, limit))).await {
             match response {
                 Some(warm) => loads.extend(warm),

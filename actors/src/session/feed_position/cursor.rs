@@ -69,7 +69,8 @@ impl Cursors {
         while !rest.is_empty() {
             by_shard.push(take(&mut rest)?);
         }
-        let (first, most) = (self.slots.first_shards(), self.slots.shards_max());
+        let first = self.slots.first_shards();
+        let most = self.slots.shards_max();
         let is_possible = (usize::from(first)..=usize::from(most)).contains(&by_shard.len());
         if !is_possible {
             return None;

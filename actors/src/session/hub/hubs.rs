@@ -75,7 +75,9 @@ impl Hubs {
     /// its hub.
     pub fn new(options: HubOptions, interest: Option<Arc<dyn Interest>>) -> Self {
         let state = HubTable { next: 0, hubs: Arc::new([]) };
-        let (encoder, supervisor, levels) = (SharedEncoder::default(), OnceLock::new(), ShedTable::default());
+        let encoder = SharedEncoder::default();
+        let supervisor = OnceLock::new();
+        let levels = ShedTable::default();
         Self(Arc::new(HubsShared { options, interest, encoder, supervisor, levels, hubs: Mutex::new(state) }))
     }
 
@@ -202,7 +204,8 @@ impl Hubs {
     /// Sends a push `crowd` to a room's watchers on this node, together with the room's next events. A full hub misses it.
     pub(crate) fn deliver_crowd(&self, room: RoomId, frame: &Bytes) {
         for hub in self.all().iter() {
-            let (pace, to) = (DeliveryPace::Gathered, Receivers::Watchers);
+            let pace = DeliveryPace::Gathered;
+            let to = Receivers::Watchers;
             let _ = hub.try_deliver(Deliver { room, logged: None, frame: frame.clone(), pace, to });
         }
     }

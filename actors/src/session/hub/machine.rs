@@ -240,7 +240,9 @@ impl HubMachine {
     /// Counts a tick, and resumes the rooms that were waiting for it.
     pub(super) fn tick(&mut self) {
         self.ticks += 1;
-        let (rooms, work, tick) = (&mut self.rooms, &mut self.work, self.ticks);
+        let rooms = &mut self.rooms;
+        let work = &mut self.work;
+        let tick = self.ticks;
         self.held.retain(|index| {
             let next = rooms.tick(*index, tick);
             if next == AfterRun::Run {

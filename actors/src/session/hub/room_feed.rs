@@ -228,7 +228,8 @@ impl RoomFeed {
     /// All frames that the member at this index still lacks, except a head.
     pub(super) fn due(&self, member_at: usize) -> Vec<OutgoingFrame> {
         let lacks = |(index, each): &(usize, &FeedFrame)| {
-            let (is_ahead, is_skipped) = (member_at >= self.next, member_at < each.joined_at);
+            let is_ahead = member_at >= self.next;
+            let is_skipped = member_at < each.joined_at;
             if *index < self.wrapped {
                 is_ahead && is_skipped
             } else {

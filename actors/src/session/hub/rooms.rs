@@ -144,7 +144,8 @@ impl HubRooms {
             Some(seq) => room.last_seq = seq,
             None => {}
         }
-        let (is_first, writes) = (room.feed.is_none(), pacing.writes(room.listeners(), pace));
+        let is_first = room.feed.is_none();
+        let writes = pacing.writes(room.listeners(), pace);
         let feed = room.feed.get_or_insert_with(|| Box::new(RoomFeed::new(writes)));
         let gathered_until = tick + writes.gather_ticks(pacing);
         let superfluous = feed.push(frame, pace, tick, gathered_until, writes);

@@ -99,7 +99,8 @@ impl HubSessions {
             held: None,
             serial: key.serial,
         });
-        let (slots, hasher) = (&self.slots, &self.hasher);
+        let slots = &self.slots;
+        let hasher = &self.hasher;
         let hash_at = |index: &u32| slots.get(*index as usize).map_or(0, |held| hasher.hash_one(&held.user));
         self.by_user.insert_unique(hash, index, hash_at);
         Some(key)

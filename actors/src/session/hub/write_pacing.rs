@@ -81,7 +81,8 @@ impl WritePacing {
     /// Takes the thread's load, about ten times a second. The spare time is scaled by how far the load is from
     /// [`BUSY_PERCENT`], so it settles whatever a write costs and however large rooms are. It grows by a quarter at most.
     pub(super) fn measured(&mut self, load: ThreadLoad) {
-        let (percent, share) = (percent(load), self.spare + FIXED_SHARE);
+        let percent = percent(load);
+        let share = self.spare + FIXED_SHARE;
         self.spare = if percent < BUSY_PERCENT && load.elapsed >= RESTED {
             ALL_SPARE
         } else {

@@ -85,12 +85,14 @@ impl BusyRooms {
                 self.rooms.entry(*room).or_default();
             }
         }
-        let (mut changes, mut watched) = (Vec::new(), Vec::new());
+        let mut changes = Vec::new();
+        let mut watched = Vec::new();
         self.rooms.retain(|id, room| {
             let demand = demands.get(id).copied().unwrap_or_default();
             let load = room.load(demand, took_ms);
             room.ladder.poll(load, limits, now_ms);
-            let (level, taken) = (room.ladder.level(), ShedSteps::at(room.ladder.level(), limits));
+            let level = room.ladder.level();
+            let taken = ShedSteps::at(room.ladder.level(), limits);
             if taken != room.taken {
                 room.taken = taken;
                 changes.push(ShedChange { room: *id, level, taken, spread_ms: room.spread_ms(limits) });

@@ -38,8 +38,10 @@ fn all_listeners_but_the_device_itself_are_notified_at_once() {
         let (mut phone, mut laptop) = (listen(&yard, &cluster, PHONE), listen(&yard, &cluster, LAPTOP));
         types(&yard, Typing::On).await.unwrap().unwrap();
         types(&yard, Typing::Off).await.unwrap().unwrap();
-        wait_until("the laptop hears", LIMIT, || laptop.received() == "jun types: On\njun types: Off\n")
-            .await;
+        wait_until("the laptop is notified", LIMIT, || {
+            laptop.received() == "jun types: On\njun types: Off\n"
+        })
+        .await;
         assert_eq!(phone.received(), "");
         yard.actors.stop().await;
     });
