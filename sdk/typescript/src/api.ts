@@ -380,6 +380,8 @@ export interface BanInfo {
   at_ms: number;
   /** The user who imposed the ban. */
   by: string;
+  /** Present and true if the account was deleted. */
+  deleted?: boolean;
   /** The name shown to other users. */
   display_name: string;
   /** The reason, shown to people; may be empty. */
@@ -553,18 +555,26 @@ export type ClusterReport = Record<string, unknown>;
 export interface CommandError {
   /** The error's code in the error table. */
   code: number;
+  /** The field of the request that is wrong. */
+  field?: string;
   /** With `wrong_offset`: the bytes that the live message has. */
   length?: number;
+  /** The limit that is reached. */
+  limit?: number;
   /** Details for people. */
   message: string;
   /** Its name there. */
   name: string;
-  /** With `unauthenticated`: `too_many_sessions` if a newer login has ended the session, and `wiped` if the device is to delete its data. */
+  /** What the staff, or the operator's content hook, gave as the reason. */
+  note?: string;
+  /** The cause, if the error has several: `too_many_sessions`, `wiped`, `wrong_password`, `password_expired`, `password_short`, `password_common`, `password_like_name`, `password_unchanged`, `password_changed`, `other_login`, `too_many_attempts`, `too_many_mails`, `has_second_factor`, `no_second_factor`, `needs_second_factor`, `no_user`, `no_room`, `no_message`, `no_file`, `not_member`, `invite_only`, `inviter_lost_right`, `direct_room`, `owner_leaves`, `room_full`, `nickname_taken`, `too_many`, `too_many_rooms`, `too_many_invitations`, `file_too_large`, `user_storage_full`, `server_storage_full`, `too_many_uploads`, `poll_ended`, `no_button`, `still_writing`, `private`, `blocked_by_you`, `not_asked`, `yourself`, `not_staff`, `of_staff`, `report_taken`, `report_not_taken`, `report_closed`, `forbidden_word`, `forbidden_link`. More may come. */
   reason?: string;
   /** How long to wait before trying again, if waiting helps. */
   retry_after_ms?: number;
   /** Whether the same command may succeed later. */
   temporary: boolean;
+  /** The user whom it is about. */
+  user?: string;
 }
 
 /** The settings of the community that are in force on the responding node. */
@@ -637,6 +647,8 @@ export interface Connected {
 export interface Contact {
   /** Time of the last change of `state`. */
   at_ms: number;
+  /** Present and true if the account was deleted. */
+  deleted?: boolean;
   /** The name shown to other users. */
   display_name: string;
   /** The path of the user's picture, if there is one. */
@@ -1823,6 +1835,8 @@ export interface Media {
 export interface Member {
   /** Present and true if the user is a bot. */
   bot?: boolean;
+  /** Present and true if the account was deleted. */
+  deleted?: boolean;
   /** The name shown to other users. */
   display_name: string;
   /** When the member's mute ends; 9007199254740991: never. Absent: the member is not muted. */
@@ -2380,9 +2394,15 @@ export interface Problem {
   code: number;
   /** Details for people. */
   detail: string;
+  /** The field of the request that is wrong. */
+  field?: string;
   /** With `wrong_offset`: the bytes that the live message has. Send again from there. */
   length?: number;
-  /** With `unauthenticated`: `too_many_sessions` if a newer login has ended the token's session, and `wiped` if the device is to delete its data. */
+  /** The limit that is reached. */
+  limit?: number;
+  /** What the staff, or the operator's content hook, gave as the reason. */
+  note?: string;
+  /** The cause, if the error has several. `CommandError` lists them. */
   reason?: string;
   /** How long to wait before trying again, if waiting helps. */
   retry_after_ms?: number;
@@ -2394,6 +2414,8 @@ export interface Problem {
   title: string;
   /** `urn:madang:error:` and the name. */
   type: string;
+  /** The user whom it is about. */
+  user?: string;
 }
 
 /** The public profile of a user. */
@@ -2403,12 +2425,14 @@ export interface Profile {
   /** When the account was created. */
   created_ms: number;
   custom?: Custom;
-  /** Present and true if the account was deleted. The display name is then "Deleted user". */
+  /** Present and true if the account was deleted. The display name is then "Deleted user", which a living user may have too. */
   deleted?: boolean;
   /** The name shown to other users. */
   display_name: string;
   /** Only in the responses to `me` and `server_user`, on a closed server: what the user may do. */
   may?: Array<Permission>;
+  /** Only in the response to `me`: present and true if `delete_account` takes `messages`. */
+  may_erase?: boolean;
   /** Beside `may`: which of `delete_account`, `set_picture`, `set_status`, `edit_messages`, `delete_messages` and `upload_files` the user lacks. */
   may_not?: Array<Permission>;
   /** Only in the response to `me`: present and true if an admin or the operator has handed the password out. Have the user choose another. */
@@ -4150,6 +4174,8 @@ export interface Operations {
   /** Deletes the caller's account permanently. */
   delete_account: {
     request: {
+      /** If true, the caller's messages, files and reactions are erased too. `may_erase` in `me` says whether that is possible. */
+      messages?: boolean;
       /** The caller's password, as confirmation. Not needed if the account has no password. */
       password?: string;
     };
@@ -4272,7 +4298,7 @@ export interface Operations {
     };
     answer: FileAddresses;
   };
-  /** Finds users by the beginning of their id or display name. */
+  /** Finds users by the beginning of their id, or of a word of their display name. */
   find_users: {
     request: {
       /** Users on the page, 1 to 50; 20 if absent. */

@@ -31,7 +31,7 @@ AuditEntryServer = TypedDict("AuditEntryServer", {"act": Literal['server'], "at_
 AuditEntrySessionEnded = TypedDict("AuditEntrySessionEnded", {"act": Literal['session_ended'], "at_ms": int, "by": str, "room_title": NotRequired[str], "user": str})
 AuditEntrySuspended = TypedDict("AuditEntrySuspended", {"act": Literal['suspended'], "at_ms": int, "by": str, "reason": str, "room_title": NotRequired[str], "until_ms": int, "user": str})
 AuthenticatorSetup = TypedDict("AuthenticatorSetup", {"qr": list[str], "secret": str, "uri": str})
-BanInfo = TypedDict("BanInfo", {"at_ms": int, "by": str, "display_name": str, "reason": str, "until_ms": int, "user": str})
+BanInfo = TypedDict("BanInfo", {"at_ms": int, "by": str, "deleted": NotRequired[bool], "display_name": str, "reason": str, "until_ms": int, "user": str})
 BanOutcome = TypedDict("BanOutcome", {"deleted": NotRequired[int], "more": NotRequired[bool]})
 Bans = TypedDict("Bans", {"bans": "list[BanInfo]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
 BlockInfo = TypedDict("BlockInfo", {"at_ms": int, "user": str})
@@ -47,7 +47,7 @@ ClaimedKeyPackages = TypedDict("ClaimedKeyPackages", {"packages": "list[ClaimedK
 ClientLimits = TypedDict("ClientLimits", {"commands_in_flight_max": int, "file_bytes_max": int, "focus_ms": int, "frame_bytes_max": int, "history_page_max": int, "room_sends_per_second": int, "sends_burst": int, "sends_per_second": int, "text_bytes_max": int})
 ConfiguredSettings = TypedDict("ConfiguredSettings", {"file_bytes_max": int, "fixed": list[str], "layout": NotRequired["PageLayout"], "push_contact": str, "second_factor": "SecondFactorPolicy", "sign_up": "SignUpBy", "strong_passwords": bool, "team_logo": NotRequired[str], "team_name": str, "user_bytes_max": int, "web_previews": bool, "web_push": bool})
 Connected = TypedDict("Connected", {"cache": NotRequired[bool], "cursor": str, "limits": "ClientLimits", "node": str, "nodes": list[str], "ping_ms": int, "regions": NotRequired[bool], "resume": NotRequired["Resume"], "secret_rooms": NotRequired[bool], "session": str, "token_ms": NotRequired[int], "user": str, "web_previews": NotRequired[bool]})
-Contact = TypedDict("Contact", {"at_ms": int, "display_name": str, "picture": NotRequired[str], "state": "ContactState", "user": str})
+Contact = TypedDict("Contact", {"at_ms": int, "deleted": NotRequired[bool], "display_name": str, "picture": NotRequired[str], "state": "ContactState", "user": str})
 Contacts = TypedDict("Contacts", {"contacts": "list[Contact]", "next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool]})
 ContentFile = TypedDict("ContentFile", {"bytes": NotRequired[int], "duration_ms": NotRequired[int], "file": NotRequired[str], "height": NotRequired[int], "media": NotRequired[str], "mime": NotRequired[str], "name": NotRequired[str], "type": Literal['file'], "url": NotRequired[str], "waveform": NotRequired[list[int]], "width": NotRequired[int]})
 ContentImage = TypedDict("ContentImage", {"bytes": NotRequired[int], "duration_ms": NotRequired[int], "file": NotRequired[str], "height": NotRequired[int], "media": NotRequired[str], "mime": NotRequired[str], "name": NotRequired[str], "type": Literal['image'], "url": NotRequired[str], "waveform": NotRequired[list[int]], "width": NotRequired[int]})
@@ -118,7 +118,7 @@ LoggedCommit = TypedDict("LoggedCommit", {"commit": NotRequired[str], "roster": 
 LoggedIn = TypedDict("LoggedIn", {"device_key": NotRequired[str], "nodes": list[str], "session": str, "token": str, "user": str})
 LoginProvider = TypedDict("LoginProvider", {"label": str, "url": str})
 MailTested = TypedDict("MailTested", {"accepted": bool, "reply": str})
-Member = TypedDict("Member", {"bot": NotRequired[bool], "display_name": str, "muted_until_ms": NotRequired[int], "nickname": NotRequired[str], "online": bool, "picture": NotRequired[str], "presence": "State", "role": "Role", "state": "MemberState", "user": str})
+Member = TypedDict("Member", {"bot": NotRequired[bool], "deleted": NotRequired[bool], "display_name": str, "muted_until_ms": NotRequired[int], "nickname": NotRequired[str], "online": bool, "picture": NotRequired[str], "presence": "State", "role": "Role", "state": "MemberState", "user": str})
 Members = TypedDict("Members", {"members": "list[Member]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
 MentionList = TypedDict("MentionList", {"mentions": "list[Event]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
 Mentions = TypedDict("Mentions", {"room": NotRequired[bool], "users": NotRequired[list[str]]})
@@ -150,7 +150,7 @@ Presence = TypedDict("Presence", {"last_active_ms": NotRequired[int], "state": "
 Presences = TypedDict("Presences", {"partial": NotRequired[bool], "stale": NotRequired[bool], "users": "list[Presence]"})
 Preview = TypedDict("Preview", {"joined": bool, "kind": "RoomKind", "members": int, "picture": str, "picture_path": NotRequired[str], "room": str, "secret": NotRequired[bool], "title": str, "topic": str})
 Privacy = TypedDict("Privacy", {"findable": bool, "private_reading": bool})
-Profile = TypedDict("Profile", {"bot": NotRequired[bool], "created_ms": int, "custom": NotRequired["Custom"], "deleted": NotRequired[bool], "display_name": str, "may": NotRequired["list[Permission]"], "may_not": NotRequired["list[Permission]"], "must_change_password": NotRequired[bool], "owner": NotRequired[str], "picture": NotRequired[str], "subject": NotRequired[str], "user": str, "without_password": NotRequired[bool]})
+Profile = TypedDict("Profile", {"bot": NotRequired[bool], "created_ms": int, "custom": NotRequired["Custom"], "deleted": NotRequired[bool], "display_name": str, "may": NotRequired["list[Permission]"], "may_erase": NotRequired[bool], "may_not": NotRequired["list[Permission]"], "must_change_password": NotRequired[bool], "owner": NotRequired[str], "picture": NotRequired[str], "subject": NotRequired[str], "user": str, "without_password": NotRequired[bool]})
 QuietHoursAsked = TypedDict("QuietHoursAsked", {"from": NotRequired[str], "time_zone": NotRequired[str], "to": NotRequired[str]})
 QuietTimes = TypedDict("QuietTimes", {"from": str, "time_zone": str, "to": str})
 QuotedMessage = TypedDict("QuotedMessage", {"at_ms": int, "seq": int, "text": str, "user": str})
@@ -426,7 +426,7 @@ class Calls(ABC):
         """Deletes a message for everybody."""
         return await self._call("delete", "DELETE", "/v1/rooms/{room}/messages/{seq}", locals())
 
-    async def delete_account(self, *, password: str | None = None) -> Empty:
+    async def delete_account(self, *, messages: bool | None = None, password: str | None = None) -> Empty:
         """Deletes the caller's account permanently."""
         return await self._call("delete_account", "POST", "/v1/me/delete", locals())
 
@@ -479,7 +479,7 @@ class Calls(ABC):
         return await self._call("file_addresses", "POST", "/v1/rooms/{room}/file-addresses", locals())
 
     async def find_users(self, *, prefix: str, limit: int | None = None, next: str | None = None) -> People:
-        """Finds users by the beginning of their id or display name."""
+        """Finds users by the beginning of their id, or of a word of their display name."""
         return await self._call("find_users", "GET", "/v1/users", locals())
 
     async def finish(self, room: str, seq: int, *, offset: int, buttons: list[Button] | None = None, custom: Custom | None = None, failed: bool | None = None, text: str | None = None) -> Sent:
@@ -1189,7 +1189,7 @@ class SyncCalls(ABC):
         """Deletes a message for everybody."""
         return self._call("delete", "DELETE", "/v1/rooms/{room}/messages/{seq}", locals())
 
-    def delete_account(self, *, password: str | None = None) -> Empty:
+    def delete_account(self, *, messages: bool | None = None, password: str | None = None) -> Empty:
         """Deletes the caller's account permanently."""
         return self._call("delete_account", "POST", "/v1/me/delete", locals())
 
@@ -1242,7 +1242,7 @@ class SyncCalls(ABC):
         return self._call("file_addresses", "POST", "/v1/rooms/{room}/file-addresses", locals())
 
     def find_users(self, *, prefix: str, limit: int | None = None, next: str | None = None) -> People:
-        """Finds users by the beginning of their id or display name."""
+        """Finds users by the beginning of their id, or of a word of their display name."""
         return self._call("find_users", "GET", "/v1/users", locals())
 
     def finish(self, room: str, seq: int, *, offset: int, buttons: list[Button] | None = None, custom: Custom | None = None, failed: bool | None = None, text: str | None = None) -> Sent:
