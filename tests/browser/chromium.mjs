@@ -57,8 +57,8 @@ export async function launch(more = [], { whole = false } = {}) {
 }
 
 /** A browser that keeps its profile in `folder`, as the user's own does. */
-export async function launchProfile(folder, { locale = 'en-US' } = {}) {
-  return traced(await (await playwright()).launchPersistentContext(folder, { ...optionsWith([]), locale }));
+export async function launchProfile(folder, { locale = 'en-US', flags = [] } = {}) {
+  return traced(await (await playwright()).launchPersistentContext(folder, { ...optionsWith(flags), locale }));
 }
 
 /** It takes most of a second to load, so files that start no browser do without it. */

@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { request as ask, createServer } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import { connect } from 'node:net';
 import { freePorts } from './ports.mjs';
 
@@ -9,17 +10,19 @@ import { freePorts } from './ports.mjs';
  * Returns `{ url, requests, bytes, answers, waits, rename, cut(), mend() }`. `requests` are the paths that were asked for, and
  * `bytes` has `[path, length of the body]` for each answer. `answers` maps a path to a function that gets the node's
  * answer `{ status, headers, body }` and returns another. `rename(path)` returns the path to ask the node for.
- * `waits` maps a path to a promise for which its answer waits.
+ * `waits` maps a path to a promise for which its answer waits. With `tls`, a key and a certificate, it is a proxy with https.
  */
-export async function lineTo(url) {
+export async function lineTo(url, { port: wanted = null, tls = null } = {}) {
   const { hostname: host, port } = new URL(url);
   const requests = [];
   const answers = new Map();
   const sockets = new Set();
-  const server = createServer((request, response) => {
+  const server = tls ? createTlsServer(tls) : createServer();
+  const forwarded = tls ? { 'x-forwarded-for': '127.0.0.1', 'x-forwarded-proto': 'https' } : {};
+  server.on('request', (request, response) => {
     requests.push(request.url);
     const change = answers.get(request.url.split('?')[0]) ?? ((answer) => answer);
-    const headers = { ...request.headers };
+    const headers = { ...request.headers, ...forwarded };
     if (answers.size > 0) {
       headers['accept-encoding'] = 'identity';
       delete headers['if-none-match'];
@@ -48,6 +51,7 @@ export async function lineTo(url) {
     requests.push(request.url);
     const onward = connect(port, host, () => {
       const lines = request.rawHeaders.flatMap((name, at, all) => (at % 2 === 0 ? [`${name}: ${all[at + 1]}`] : []));
+      lines.push(...Object.entries(forwarded).map((header) => header.join(': ')));
       onward.write(`${request.method} ${request.url} HTTP/1.1\r\n${lines.join('\r\n')}\r\n\r\n`);
       onward.write(head);
       onward.pipe(socket).pipe(onward);
@@ -59,7 +63,7 @@ export async function lineTo(url) {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
   });
-  const [own] = await freePorts(1);
+  const own = wanted ?? (await freePorts(1))[0];
   const listen = async () => {
     server.listen(own, '127.0.0.1');
     await once(server, 'listening');
@@ -72,7 +76,7 @@ export async function lineTo(url) {
     await closed;
   };
   const line = {
-    url: `http://127.0.0.1:${own}`,
+    url: `${tls ? 'https' : 'http'}://127.0.0.1:${own}`,
     requests,
     bytes: [],
     answers,

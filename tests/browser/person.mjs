@@ -31,6 +31,11 @@ export async function personAt(
       },
     }),
   });
+  return personIn(context, url);
+}
+
+/** The same in a new tab of a profile. */
+export async function personIn(context, url) {
   context.setDefaultTimeout(LIMIT_MS);
   if (process.env.MADANG_PAGE) await servePage(context, process.env.MADANG_PAGE);
   const page = await context.newPage();
@@ -151,11 +156,13 @@ function actions(page) {
       await painted();
     },
     painted,
-    /** Closes all dialogs with Escape. The browser may ignore the key while a dialog opens or closes. */
+    /** Closes all dialogs with Escape, and drops what was typed. The browser may ignore the key while a dialog opens or closes. */
     closeDialogs: () =>
       until('all dialogs are closed', async () => {
         if ((await page.locator('dialog').count()) === 0) return true;
-        await page.keyboard.press('Escape');
+        const discard = page.locator('dialog[open] [data-do=discard]');
+        if ((await discard.count()) > 0) await discard.click();
+        else await page.keyboard.press('Escape');
         await painted();
         return false;
       }),

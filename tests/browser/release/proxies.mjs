@@ -1,12 +1,13 @@
 // Runs the proxies of deploy/proxy as they stand there, with the names changed to those of a test.
 
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { homedir, tmpdir } from 'node:os';
 import path from 'node:path';
+import { makeCertificate } from '../certificate.mjs';
 import { recordOutput } from '../failures.mjs';
 import { until } from '../person.mjs';
 import { freePorts } from '../ports.mjs';
@@ -84,11 +85,8 @@ export async function startProxy(name, url, nodes) {
   const port = Number(new URL(url).port);
   const names = ['a', 'b', 'c'].map((node, index) => [`${node}:7300`, new URL(nodes[index]).host]);
   const { files, flags } = await PROXIES[name]({ dir, port, names });
-  const about = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=DNS:localhost', '-days', '2'];
-  const made = ['-keyout', `${dir}/key.pem`, '-out', `${dir}/certificate.pem`];
-  execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...about, ...made], { stdio: 'ignore' });
-  const both = await Promise.all(['certificate.pem', 'key.pem'].map((file) => readFile(path.join(dir, file), 'utf8')));
-  for (const [file, text] of Object.entries({ ...files, 'both.pem': both.join('') }))
+  const { cert, key } = await makeCertificate(dir, 'localhost');
+  for (const [file, text] of Object.entries({ ...files, 'both.pem': cert + key }))
     await writeFile(path.join(dir, file), text);
   const child = spawn(name, flags, { env: { ...env, HOME: dir, XDG_DATA_HOME: dir, XDG_CONFIG_HOME: dir } });
   const said = recordOutput(child, name);
