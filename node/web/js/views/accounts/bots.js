@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
+import { newId } from '../../sdk.js';
 import { allows } from '../../state/permissions.js';
 import { v } from '../../vdom.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
@@ -83,12 +84,16 @@ function tokensDialog(app, bot) {
     const name = field(t('bots.tokenName'), { name: 'name', maxlength: 64 });
     const scopes = SCOPES.map((scope) => h('input', { type: 'checkbox', name: scope, checked: scope !== 'rooms' }));
     const options = scopes.map((input) => h('label', {}, input, t(`bots.scope.${input.name}`)));
+    /** With the same one, a second try after a lost response gets the same token. */
+    let secret = newId();
     const make = form({
       fields: [name.el, h('fieldset', { class: 'option-list' }, h('legend', {}, t('bots.scopes')), options)],
       submit: t('bots.createToken'),
       action: async () => {
         const wanted = scopes.filter((input) => input.checked).map((input) => input.name);
-        const { token } = await app.call('create_bot_token', { bot, name: name.input.value.trim(), scopes: wanted });
+        const request = { bot, name: name.input.value.trim(), scopes: wanted, secret };
+        const { token } = await app.call('create_bot_token', request);
+        secret = newId();
         secretDialog(t('bots.token'), [[t('bots.token'), token]]);
         await list.reload();
       },

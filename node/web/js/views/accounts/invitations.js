@@ -6,6 +6,7 @@ import { t } from '../../i18n/index.js';
 import { signUpPolicy } from '../../sync/authentication.js';
 import { v } from '../../vdom.js';
 import { localLinkNote } from '../rooms/link-card.js';
+import { createOnce } from '../shared/create-once.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { durationField, untilText } from '../shared/durations.js';
 import { field, form } from '../shared/form.js';
@@ -73,6 +74,7 @@ function invitationRow(app, { link, code, by, until_ms, uses, uses_max }, reload
 }
 
 function inviteForm(app, list) {
+  const create = createOnce(app, 'invite_to_sign_up');
   const duration = durationField(t('links.duration'), 'duration', ['week', 'day', 'forever']);
   const people = field(
     t('invitations.people'),
@@ -86,7 +88,7 @@ function inviteForm(app, list) {
       if (!acceptsNumber(people)) return;
       const uses_max = Number(people.input.value);
       const wanted = { ...duration.read(), ...(uses_max > 0 && { uses_max }) };
-      const { code } = await app.call('invite_to_sign_up', wanted);
+      const { code } = await create(wanted);
       await copy(code);
       await list.reload();
     },

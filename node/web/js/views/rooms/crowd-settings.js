@@ -5,6 +5,7 @@ import { copyText } from '../../clipboard.js';
 import { h, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { may } from '../../state/permissions.js';
+import { createOnce } from '../shared/create-once.js';
 import { openDialog } from '../shared/dialog.js';
 import { durationField } from '../shared/durations.js';
 import { field, form, switchRow } from '../shared/form.js';
@@ -63,11 +64,12 @@ export function watchLinksSection(app, room) {
 
 /** @type {(app: App, room: string, then: () => unknown) => void} */
 function watchLinkDialog(app, room, then) {
+  const create = createOnce(app, 'create_watch_link');
   openDialog(t('crowd.links'), (/** @type {() => void} */ close) => {
     const span = durationField(t('links.duration'), 'span', ['week', 'day', 'hour']);
     const signals = h('input', { type: 'checkbox', name: 'signals', checked: true });
     async function action() {
-      await app.call('create_watch_link', { room, ...span.read(), signals: signals.checked });
+      await create({ room, ...span.read(), signals: signals.checked });
       close();
       await then();
     }

@@ -6,6 +6,7 @@ import { t } from '../../i18n/index.js';
 import { signUpPolicy } from '../../sync/authentication.js';
 import { v } from '../../vdom.js';
 import { needsProof } from '../accounts/fresh-proof.js';
+import { createOnce } from '../shared/create-once.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { durationField, SPANS, untilText } from '../shared/durations.js';
 import { actionButton, field, form } from '../shared/form.js';
@@ -117,13 +118,14 @@ async function ownLink(app, room, policy) {
   );
   const fields = { room, for_ms: SPANS.week };
   if (known?.sign_up) return known;
-  return (await signUpLink(app, policy, fields)) ?? known ?? app.call('create_link', fields);
+  const create = (request) => app.call('create_link', request);
+  return (await signUpLink(create, policy, fields)) ?? known ?? create(fields);
 }
 
 /** A new link with which people can sign up; null if they need none, or the user cannot make one now. */
-async function signUpLink(app, policy, fields) {
+async function signUpLink(create, policy, fields) {
   if (policy !== 'invited') return null;
-  return app.call('create_link', { ...fields, sign_up: true }).catch((error) => {
+  return create({ ...fields, sign_up: true }).catch((error) => {
     if (error.name === 'forbidden') return null;
     throw error;
   });
@@ -134,6 +136,7 @@ async function copy(code) {
 }
 
 function createLinkDialog(app, room, then) {
+  const create = createOnce(app, 'create_link');
   openDialog(t('links.create'), (close) => {
     const span = durationField(t('links.duration'), 'span', ['week', 'day', 'hour', 'forever']);
     const uses = field(
@@ -149,7 +152,7 @@ function createLinkDialog(app, room, then) {
         const uses_max = Number(uses.input.value);
         const fields = { room, ...span.read(), ...(uses_max > 0 && { uses_max }) };
         const { sign_up: policy } = await signUpPolicy(null);
-        if ((await signUpLink(app, policy, fields)) === null) await app.call('create_link', fields);
+        if ((await signUpLink(create, policy, fields)) === null) await create(fields);
         close();
         await then();
       },

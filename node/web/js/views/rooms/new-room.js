@@ -6,6 +6,7 @@ import { allows, directRoomWith } from '../../state/permissions.js';
 import { supportsSecretRooms } from '../../sync/secret-device.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { secretDifferences } from '../secret/safety.js';
+import { createOnce } from '../shared/create-once.js';
 import { openDialog } from '../shared/dialog.js';
 import { choice, field, form } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
@@ -22,9 +23,10 @@ export const newRoomDialog = (app) => roomDialog(app, {});
 
 export const offersSecretRooms = (state) => state.offersSecretRooms && allows(state, 'create_rooms');
 
-/** `always` are fields of the request. */
-function roomDialog(app, always) {
+/** `always` are fields of the request. `typed` comes from the dialog before. */
+function roomDialog(app, always, typed = {}) {
   const { secret } = always;
+  const createRoom = createOnce(app, 'create_room');
   openDialog(t(secret ? 'secret.new' : 'rooms.new'), (close) => {
     if (secret && !supportsSecretRooms()) return h('p', {}, t('error.secret_unsupported'));
     const kinds = secret
@@ -32,13 +34,13 @@ function roomDialog(app, always) {
       : KINDS.filter((each) => each !== 'open' || allows(app.store.state, 'find_people'));
     const toSecret = () => {
       close();
-      roomDialog(app, { secret: true });
+      roomDialog(app, { secret: true }, { title: title.input.value, topic: topic.input.value });
     };
     let kind = kinds[0];
     const peer = peoplePicker(app, { name: 'with', label: t('people.who'), offers: true });
     peer.input.autofocus = Boolean(secret);
-    const title = field(t('room.title'), { name: 'title', maxlength: 128, autofocus: !secret });
-    const topic = field(t('room.topic'), { name: 'topic', maxlength: 512 }, t('room.topicHint'));
+    const title = field(t('room.title'), { name: 'title', maxlength: 128, autofocus: !secret, value: typed.title });
+    const topic = field(t('room.topic'), { name: 'topic', maxlength: 512, value: typed.topic }, t('room.topicHint'));
     const members = peoplePicker(app, {
       name: 'members',
       label: t('room.inviteMany'),
@@ -72,7 +74,7 @@ function roomDialog(app, always) {
       action: async () => {
         const people = kind === 'open' ? [] : await (kind === 'direct' ? peer : members).users();
         if (people === null) return;
-        const room = await create(app, { ...fieldsOf(kind, people, { title, topic }), ...always });
+        const room = enter(app, await createRoom({ ...fieldsOf(kind, people, { title, topic }), ...always }));
         if (kind === 'open' && preview.checked)
           await app.call('set_room', { room, features: { preview: true } }).catch(() => toast(t('room.noPreview')));
         close();
@@ -93,7 +95,7 @@ export function secretChatDialog(app, user, leave) {
       fields: [h('strong', { dir: 'auto' }, t('secret.with', { name })), secretDifferences()],
       submit: t('action.create'),
       action: async () => {
-        await create(app, { kind: 'direct', with: user, secret: true });
+        enter(app, await app.call('create_room', { kind: 'direct', with: user, secret: true }));
         close();
         leave();
       },
@@ -109,8 +111,7 @@ function fieldsOf(kind, people, { title, topic }) {
   return { kind, ...Object.fromEntries(texts), ...(people.length > 0 && { members: people }) };
 }
 
-async function create(app, fields) {
-  const room = await app.call('create_room', fields);
+function enter(app, room) {
   app.store.dispatch({ type: 'room_loaded', room });
   app.go(room.room);
   return room.room;
@@ -121,5 +122,5 @@ export async function openDirectRoom(app, user) {
   const { state } = app.store;
   const known = !allows(state, 'create_rooms') && directRoomWith(state, user);
   if (known) app.go(known.room);
-  else await create(app, { kind: 'direct', with: user });
+  else enter(app, await app.call('create_room', { kind: 'direct', with: user }));
 }

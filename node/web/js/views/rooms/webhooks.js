@@ -4,6 +4,7 @@ import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
 import { allows } from '../../state/permissions.js';
 import { v } from '../../vdom.js';
+import { createOnce } from '../shared/create-once.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { field, form } from '../shared/form.js';
 import { vButton } from '../shared/live-list.js';
@@ -60,6 +61,7 @@ function webhookRow(app, room, { webhook, name, address, state, since_ms, why },
 }
 
 function createDialog(app, room, then) {
+  const create = createOnce(app, 'create_webhook');
   openDialog(t('webhooks.create'), (close) => {
     const name = field(
       t('webhooks.name'),
@@ -77,7 +79,7 @@ function createDialog(app, room, then) {
       action: async () => {
         const to = address.input.value.trim();
         const ask = { room, name: name.input.value.trim(), ...(to && { address: to }) };
-        const { url, secret } = await app.call('create_webhook', ask);
+        const { url, secret } = await create(ask);
         close();
         const line = `curl --data-urlencode 'text=hello' ${url}`;
         secretDialog(ask.name, [
