@@ -118,16 +118,12 @@ function webPreviewsSection(app) {
 function profileSection(app) {
   const { user, display_name } = app.store.state.me ?? { user: '', display_name: '' };
   const picture = ownPicture(app);
+  const saved = h('strong', {}, display_name);
   const name = field(t('auth.displayName'), { name: 'display_name', maxlength: 64, value: display_name });
   return h(
     'section',
     {},
-    h(
-      'div',
-      { class: 'own-profile' },
-      picture.face,
-      h('div', {}, h('strong', {}, display_name), h('small', {}, `@${user}`)),
-    ),
+    h('div', { class: 'own-profile' }, picture.face, h('div', {}, saved, h('small', {}, `@${user}`))),
     picture.buttons,
     allows(app.store.state, 'rename') &&
       form({
@@ -135,6 +131,7 @@ function profileSection(app) {
         submit: t('action.save'),
         action: async () => {
           await app.ownProfile.rename(name.input.value.trim());
+          saved.textContent = app.store.state.me.display_name;
           toast(t('account.saved'));
         },
       }),

@@ -4,6 +4,7 @@ import { h } from '../../dom.js';
 import { dayEnd, fullTime, t } from '../../i18n/index.js';
 import { lacks } from '../../state/permissions.js';
 import { ownStatus } from '../../state/presence.js';
+import { untilText } from '../shared/durations.js';
 import { actionButton, field, form, selectField, switchRow } from '../shared/form.js';
 import { drawLate } from '../shared/late.js';
 import { toast } from '../shared/toast.js';
@@ -27,7 +28,7 @@ export function statusSection(app) {
 
 function controls(app) {
   const { ownPresence } = app.store.state;
-  const current = ownPresence.status ?? {};
+  const current = ownStatus(app.store.state, Date.now()) ?? {};
   const emoji = field(t('status.emoji'), { name: 'status_emoji', maxlength: 16, value: current.emoji ?? '' });
   const text = field(t('status.text'), {
     name: 'status_text',
@@ -35,11 +36,10 @@ function controls(app) {
     value: current.text ?? '',
     placeholder: t('status.example'),
   });
-  const end = selectField(
-    t('status.until'),
-    'status_until',
-    Object.keys(DURATIONS).map((key) => [key, t(`until.${key}`)]),
-  );
+  const { expires_ms } = current;
+  const ends = Object.keys(DURATIONS).map((key) => [key, t(`until.${key}`)]);
+  if (expires_ms) ends.unshift(['keep', untilText(expires_ms)]);
+  const end = selectField(t('status.until'), 'status_until', ends);
   const now = h('p', { class: 'hint', role: 'status' });
   const showCurrent = () => {
     now.textContent = statusText(ownStatus(app.store.state, Date.now()));
@@ -63,11 +63,12 @@ function controls(app) {
         submit: t('status.save'),
         beside: clear,
         action: async () => {
-          const for_ms = DURATIONS[end.input.value](Date.now());
+          const until =
+            end.input.value === 'keep' ? { expires_ms } : { for_ms: DURATIONS[end.input.value](Date.now()) };
           const words = { emoji: emoji.input.value.trim(), text: text.input.value.trim() };
           const status = Object.fromEntries(Object.entries(words).filter(([, value]) => value !== ''));
           await app.activity.setPresence({
-            status: Object.keys(status).length > 0 ? { ...status, ...(for_ms && { for_ms }) } : {},
+            status: Object.keys(status).length > 0 ? { ...status, ...until } : {},
           });
           showCurrent();
           toast(t('account.saved'));

@@ -6,7 +6,7 @@ import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { permission } from '../../sync/push-subscription.js';
 import { openDialog } from '../shared/dialog.js';
-import { actionButton, choice, field, form, switchRow } from '../shared/form.js';
+import { actionButton, choice, field, form, selectField, switchRow } from '../shared/form.js';
 import { drawLate } from '../shared/late.js';
 import { toast } from '../shared/toast.js';
 import { pauseButton } from './pause.js';
@@ -31,7 +31,14 @@ function deviceSection(app) {
     allow.hidden = permission() !== 'default' || !notifies('device');
   };
   const set = async (on) => {
-    await app.notifications.setDevice(on);
+    const was = notifies('device');
+    try {
+      await app.notifications.setDevice(on);
+    } catch (error) {
+      // The switch goes back.
+      notifies('device', was);
+      throw error;
+    }
     draw();
   };
   draw();
@@ -102,14 +109,16 @@ export function savedChoice(legend, name, rows, saved, save) {
 }
 
 function quietSection(app, { quiet_hours = null }) {
-  const time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const own = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const zones = [...new Set([quiet_hours?.time_zone ?? own, own])].map((name) => [name, name]);
+  const zone = selectField(t('notifications.zone'), 'time_zone', zones);
   const time = (name) =>
     field(t(`notifications.${name}`), { type: 'time', name, required: true, value: (quiet_hours ?? NIGHT)[name] });
   const [from, to] = [time('from'), time('to')];
   const set = (hours) => app.call('set_notification_settings', { quiet_hours: hours });
-  const hours = () => ({ from: from.input.value, to: to.input.value, time_zone });
+  const hours = () => ({ from: from.input.value, to: to.input.value, time_zone: zone.input.value });
   const times = form({
-    fields: h('div', { class: 'time-span' }, from.el, to.el),
+    fields: [h('div', { class: 'time-span' }, from.el, to.el), zone.el],
     submit: t('action.save'),
     action: async () => {
       await set(hours());
@@ -130,7 +139,7 @@ function quietSection(app, { quiet_hours = null }) {
       quiet_hours !== null,
       turn,
       { data: { do: 'quiet-hours' } },
-      t('notifications.quietHint', { zone: quiet_hours?.time_zone ?? time_zone }),
+      t('notifications.quietHint'),
     ),
     times,
   );

@@ -45,7 +45,6 @@ function rulesSection(app, room) {
     t('settings.placesHint', { n: room.members }),
   );
   const own = room.own_retention ?? {};
-  let shown = { days: own.days ?? 0, messages: own.messages ?? 0 };
   const kept = ['days', 'messages'].map((name) =>
     field(
       t(`settings.${name}`),
@@ -82,15 +81,17 @@ function rulesSection(app, room) {
         ),
       ],
       submit: t('action.save'),
-      action: async () => {
+      action: async (el) => {
         if (![slow, places, ...kept].every(acceptsNumber)) return;
+        const submitted = valuesIn(el);
+        const shown = { days: 0, messages: 0, ...room.own_retention };
         const changed = {
           ...number('slow_mode_s', slow, room),
           ...number('places_max', places, room),
           ...(await retention(kept, shown, async () => (await app.call('room', { room: room.room })).own_retention)),
           ...part('features', features, { preview: false, ...room.features }),
           ...part('rights', rights, room.rights),
-          ...signals.changed(),
+          ...signals.changed(room),
         };
         if (Object.keys(changed).length > 0)
           app.store.dispatch({
@@ -98,12 +99,24 @@ function rulesSection(app, room) {
             room: await app.call('set_room', { room: room.room, ...changed }),
           });
         room = app.store.state.rooms.get(room.room);
-        shown = typedRetention(kept);
-        signals.saved();
+        showSaved(el, submitted, valuesIn(rulesSection(app, room)));
         toast(t('account.saved'));
       },
     }),
   );
+}
+
+const controlsIn = (el) => [...el.querySelectorAll('input, select')];
+const keyOf = ({ type, name, value }) => (type === 'checkbox' ? `${name} ${value}` : name);
+const propertyOf = ({ type }) => (type === 'checkbox' ? 'checked' : 'value');
+const valuesIn = (el) => new Map(controlsIn(el).map((control) => [keyOf(control), control[propertyOf(control)]]));
+
+/** Only changes are sent, so the room may have others' changes too. What the user has changed since Save stays. */
+function showSaved(el, submitted, saved) {
+  for (const control of controlsIn(el)) {
+    const [key, property] = [keyOf(control), propertyOf(control)];
+    if (control[property] === submitted.get(key)) control[property] = saved.get(key) ?? false;
+  }
 }
 
 /** Returns a number if it changed. The server validates it. */
@@ -156,13 +169,10 @@ function signalChoices({ signals = [] }) {
   );
   const labels = inputs.map((input) => h('label', {}, input, signOf(input.value)));
   const chosen = () => inputs.filter(({ checked }) => checked).map(({ value }) => value);
-  let shown = signals.join();
+  const offered = (kinds) => inputs.map(({ value }) => value).filter((kind) => kinds.includes(kind));
   return {
     el: h('fieldset', { class: 'option-list signal-choices' }, h('legend', {}, t('crowd.signals')), labels),
-    changed: () => chosen().join() !== shown && { signals: chosen() },
-    saved() {
-      shown = chosen().join();
-    },
+    changed: (room) => chosen().join() !== offered(room.signals ?? []).join() && { signals: chosen() },
   };
 }
 
