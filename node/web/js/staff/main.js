@@ -3,6 +3,7 @@
 import { token } from '../browser-storage.js';
 import { isSharedComputer } from '../database.js';
 import { chooseLanguage, errorText, t } from '../i18n/index.js';
+import { createSteps } from '../routing/steps.js';
 import { sessionConfirmed, sessionEnded, sessionWiped } from '../session-end.js';
 import { createClient, createUserCall } from '../sync/client.js';
 import { limitSharedSessions } from '../sync/session-limit.js';
@@ -127,7 +128,7 @@ const follow = () => dispatch({ type: 'address_changed', fragment: location.hash
 
 void loadTeam();
 follow();
-addEventListener('hashchange', follow);
+createSteps(follow);
 const storedToken = token.read();
 if (storedToken === null) mount();
 else startSession(storedToken);

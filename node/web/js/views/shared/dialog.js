@@ -1,9 +1,9 @@
 // Modal dialogs. They use the browser's <dialog>, which keeps the focus inside and closes on Escape. On a phone they are
-// sheets at the bottom.
+// sheets at the bottom. Back closes them too (routing/steps.js). Only their buttons drop what was typed without asking.
 
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { actionButton } from './form.js';
+import { actionButton, hasTyped } from './form.js';
 
 let nextId = 1;
 
@@ -22,6 +22,17 @@ export function openDialog(title, build, kind = null) {
     h('div', { class: 'toasts', role: 'status', 'aria-live': 'polite' }),
   );
   closesBeside(el);
+  el.addEventListener('keydown', (key) => {
+    if (key.key !== 'Escape' || key.defaultPrevented || key.isComposing || !hasTypedDialog()) return;
+    // The browser would not always let `cancel` be refused, and may close two dialogs at once.
+    key.preventDefault();
+    key.stopPropagation();
+    dismiss(el);
+  });
+  // The Back key of a phone.
+  el.addEventListener('cancel', (request) => {
+    if (request.target === el && request.cancelable && !dismiss(el)) request.preventDefault();
+  });
   body.append(...[build(close)].flat());
   el.classList.toggle('grows', kind === null && body.querySelector('[data-loading], [type=search]') !== null);
   openModal(el);
@@ -34,10 +45,25 @@ export function openModal(el) {
   el.addEventListener('close', () => closed(el, opener));
   document.body.append(el);
   el.showModal();
+  dispatchEvent(new Event('modal-opened'));
 }
 
-/** Each key asks this, and a query of the document would visit every row of the timeline. */
-export const hasOpenDialog = () => [...document.body.children].some((el) => el.matches('dialog[open]'));
+/** The topmost is the last. Each key asks this, and a query of the document would visit every row of the timeline. */
+export const openDialogs = () => [...document.body.children].filter((el) => el.matches('dialog[open]'));
+
+export const hasOpenDialog = () => openDialogs().length > 0;
+
+export const hasTypedDialog = () => openDialogs().some(hasTyped);
+
+/** Closes a dialog, or asks first if that would lose what was typed. Returns whether it is closed. */
+function dismiss(el) {
+  if (hasTyped(el)) confirmDialog(t('discard.title'), t('discard.text'), t('discard.yes'), () => el.close(), 'discard');
+  else el.close();
+  return !el.open;
+}
+
+/** Dismisses all but the lowest `kept`, from the top down, until one asks. */
+export const dismissDialogs = (kept) => void openDialogs().slice(kept).reverse().every(dismiss);
 
 /** Removes all dialogs at the end of a session. */
 export function closeDialogs() {
@@ -49,7 +75,8 @@ export function closesBeside(el) {
   el.addEventListener('pointerdown', (press) => {
     if (press.target !== el) return;
     if (press.pointerType === 'touch') withoutClick();
-    el.close();
+    // The press would take the focus from the question.
+    if (!dismiss(el)) press.preventDefault();
   });
 }
 
@@ -86,7 +113,7 @@ export function returnFocus(opener) {
 }
 
 /** Asks for confirmation before an action that cannot be undone. */
-export function confirmDialog(title, text, label, action) {
+export function confirmDialog(title, text, label, action, name = 'confirm') {
   openDialog(title, (close) => {
     const problem = h('p', { class: 'problem', role: 'alert' });
     const yes = actionButton(
@@ -96,7 +123,7 @@ export function confirmDialog(title, text, label, action) {
         await action();
         close();
       },
-      { class: 'danger' },
+      { class: 'danger', data: { do: name } },
       (words) => {
         problem.textContent = words;
       },

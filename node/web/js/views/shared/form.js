@@ -127,6 +127,15 @@ export function choice(legend, name, choices, onchange) {
   return h('fieldset', { class: 'choices' }, h('legend', {}, legend), rows);
 }
 
+/** The fields whose content would be work to enter again. */
+const TEXTS = 'textarea, input:is(:not([type]), [type=text], [type=url], [type=email], [type=number], [type=time])';
+
+/** Whether a form within `el` has typed text, or people chosen by it, that it has not submitted. */
+export const hasTyped = (el) =>
+  [...el.querySelectorAll('[data-typed]')].some(
+    (input) => input.value !== '' || input.parentElement.querySelector('.chips li') !== null,
+  );
+
 /**
  * A form that runs `action` on submit. The button is inactive meanwhile, and an error appears above it. `beside` is
  * another button.
@@ -137,7 +146,11 @@ export function form({ fields, submit, action, danger = false, beside = null }) 
   const button = h('button', { type: 'submit', class: danger ? 'danger' : 'primary' }, submit);
   const el = h(
     'form',
-    { novalidate: true, onsubmit: run },
+    {
+      novalidate: true,
+      onsubmit: run,
+      oninput: ({ target }) => target.toggleAttribute('data-typed', target.matches(TEXTS)),
+    },
     fields,
     problem,
     h('div', { class: 'actions' }, [beside, button].filter(Boolean)),
@@ -145,13 +158,21 @@ export function form({ fields, submit, action, danger = false, beside = null }) 
   async function run(submitted) {
     submitted.preventDefault();
     problem.textContent = '';
-    await runOnce(
-      button,
-      () => action(el),
-      (text, error) => {
-        if (!refuseField(el, error)) problem.textContent = text;
-      },
-    );
+    await runOnce(button, act, (text, error) => {
+      if (!refuseField(el, error)) problem.textContent = text;
+    });
+  }
+  /** What was typed counts as saved, unless it comes back. */
+  async function act() {
+    const typed = el.querySelectorAll('[data-typed]');
+    let isTaken = false;
+    for (const input of typed) input.removeAttribute('data-typed');
+    try {
+      await action(el);
+      isTaken = el.querySelector('[aria-invalid]') === null;
+    } finally {
+      if (!isTaken) for (const input of typed) input.toggleAttribute('data-typed', true);
+    }
   }
   return el;
 }
