@@ -2,9 +2,11 @@
 // The views and services of a logged-in user, which load while the login form is shown. Whatever main.js imports in another
 // way delays that form.
 
+export { showMessage } from './routing/show-message.js';
 export { createFileAddresses } from './sync/file-addresses.js';
 export { createSearcher } from './sync/searcher.js';
 export { withSecretFiles } from './sync/secret-files.js';
+export { createSender } from './sync/sender.js';
 export { createUploader } from './sync/uploader.js';
 export { createWebPreviews } from './sync/web-previews.js';
 export { accountDialog } from './views/accounts/account.js';

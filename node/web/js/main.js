@@ -12,7 +12,6 @@ import { createNotificationTarget } from './notification-target.js';
 import { loadOrUpgrade, onDemand } from './on-demand.js';
 import { createPageWorker } from './page-worker.js';
 import { createRouter } from './routing/router.js';
-import { showMessage } from './routing/show-message.js';
 import { claims, eraseUnclaimed, sessionConfirmed, sessionEnded, sessionWiped } from './session-end.js';
 import { unreadTotal } from './state/rooms.js';
 import { createStore } from './store.js';
@@ -29,7 +28,6 @@ import { keepSecretVotes } from './sync/polls.js';
 import { createSecret } from './sync/secret.js';
 import { createSecretDevice } from './sync/secret-device.js';
 import { keepSections } from './sync/sections.js';
-import { createSender } from './sync/sender.js';
 import { limitSharedSessions } from './sync/session-limit.js';
 import { createSync } from './sync/sync.js';
 import { withWaiting } from './sync/waiting.js';
@@ -139,13 +137,15 @@ const app = {
   press: (room, seq, button) => client.press(room, seq, button),
   reportTyping: (room, on) => store.state.rooms.get(room)?.features?.typing !== false && client.typing(room, on),
   go: (room) => router.go(room),
-  showMessage: (room, seq) => showMessage(app, () => view, room, seq),
+  showMessage: (room, seq) => chat.showMessage(app, () => view, room, seq),
   startSession,
   logOut,
   hasUnsent: unsent.hasMessages,
   endSession: (message) => endSession('logout', message),
   /** The code of the invitation to sign up that opened the page, until a session has connected. */
   invitation: null,
+  /** Whether the user may have just signed up, without the link of a room, until the rooms are loaded. */
+  isNewcomer: false,
   setLanguage: (tag) => chooseLanguage(tag).then(languageChosen, () => toast(t('error.offline'))),
   reconnect: () => (client.state.state === 'closed' ? connect() : client.check()),
   showNewest: (room) => void app.sync.load({ room }, 'newest'),
@@ -180,7 +180,7 @@ function sessionServices() {
   return {
     activity,
     sync,
-    sender: createSender(store, secret.outgoing, sync.fillGap),
+    sender: chat.createSender(store, secret.outgoing, sync.fillGap),
     uploader: chat.createUploader(store, secret.outgoing, files),
     searcher: chat.createSearcher(store, userCall, sync),
     addresses,
@@ -343,6 +343,13 @@ function openJoinLink() {
   acceptedCode = null;
 }
 
+/** A newcomer who was brought into one room has nothing to choose. */
+function openOnlyRoom() {
+  const { rooms } = store.state;
+  app.isNewcomer = false;
+  if (rooms.size === 1 && router.fragment() === '') void router.go([...rooms.keys()][0]);
+}
+
 function mount() {
   view?.destroy?.();
   view = gate.view() ?? (ownToken === null ? authView : chat.shellView)(app);
@@ -363,6 +370,7 @@ function paint(state) {
 let sentOutbox = store.state.outbox;
 store.subscribe((state, input) => {
   if (input.type === 'room_opened') focus.follow();
+  if (input.type === 'rooms_loaded' && app.isNewcomer) queueMicrotask(openOnlyRoom);
   if (input.type === 'me_loaded' && ownToken !== null) gate.demandOwnPassword(ownToken, input.profile);
   if (state.outbox !== sentOutbox || input.type === 'connection_changed') {
     sentOutbox = state.outbox;

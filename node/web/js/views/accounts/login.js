@@ -40,6 +40,8 @@ export function authView(app) {
   let makesAdmin = false;
   const start = (token) => {
     acceptedLink.write(null);
+    // The first login at a provider is a sign-up, and looks like any other.
+    if (address.openid !== null) app.isNewcomer = code === null;
     app.startSession(token, link !== null || address.openid !== null ? code : null);
   };
   const shared = switchRow(
@@ -158,6 +160,7 @@ export function authView(app) {
     const invitation = app.invitation ?? (link?.sign_up ? code : null);
     const signedUp = (token) => {
       if (app.invitation !== null && code === null) history.replaceState(null, '', location.pathname);
+      app.isNewcomer = code === null;
       start(token);
     };
     if (policy === 'open' || invitation !== null) return signUpForm(signedUp, invitation, link, shared);
