@@ -125,11 +125,9 @@ impl Actors {
             hubs: hubs.clone(),
             supervisor: supervisor.clone(),
         };
-        let shedder = if options.shedding == OnOff::On {
-            Some(shedder::start(cluster.clone(), hubs.clone(), encoder.clone(), meter.counters.clone()))
-        } else {
-            None
-        };
+        let start_shedder =
+            || shedder::start(cluster.clone(), hubs.clone(), encoder.clone(), meter.counters.clone());
+        let shedder = (options.shedding == OnOff::On).then(start_shedder);
         let arguments = SupervisorArguments {
             cluster,
             rooms: rooms.clone(),

@@ -32,7 +32,8 @@ pub(crate) fn install_hook() {
     });
 }
 
-#[cfg(all(test, debug_assertions))]
+#[cfg(test)]
+#[cfg(debug_assertions)]
 mod tests {
     use std::os::unix::process::ExitStatusExt;
     use std::process::{Command, Output};
