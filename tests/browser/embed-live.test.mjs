@@ -133,6 +133,18 @@ test('a user watches first, joins with the first message, and chooses a nickname
   await guest.check('guest-desktop');
 });
 
+test('a viewer sees nothing of a person whom they have blocked', async () => {
+  const own = createClient(node.url, (await readFile(path.join(folder, 'site/chat-token'), 'utf8')).trim());
+  await haru.row('안녕하세요').waitFor();
+  await own.post('me/blocks/jun');
+  await haru.page.reload();
+  await haru.row('Hello').waitFor();
+  assert.equal(await haru.row('안녕하세요').count(), 0);
+  await own.delete('me/blocks/jun');
+  await haru.page.reload();
+  await haru.row('안녕하세요').waitFor();
+});
+
 test('slow mode, a frozen room and a ban are shown', async () => {
   const [slow, freeze, ban] = ORDER.split('\n');
   await run(slow);

@@ -18,6 +18,8 @@ const WITHOUT_WORDS = /[\p{Script=Hangul}\p{Script=Han}\p{Script=Hiragana}\p{Scr
 const IN_WORD = /[\p{L}\p{M}\p{N}]/u;
 /** People leave out spaces and accents. The dots are half a vowel on Korean phone keyboards. */
 const SKIPPED = /[\s\p{M}ㆍᆢ·]/u;
+/** Letters that people type without their stroke, or as two. */
+const TYPED_AS = { ß: 'ss', æ: 'ae', œ: 'oe', ı: 'i', ł: 'l', đ: 'd', ø: 'o', ħ: 'h', ς: 'σ' };
 
 /** The three letters of a syllable. The last may be empty. */
 function lettersOf(syllable) {
@@ -37,7 +39,7 @@ function keysFor(char) {
   if (SYLLABLE.test(char)) return lettersOf(char).flatMap((letter) => [...(TWO_KEYS.get(letter) ?? letter)]);
   // The compatibility forms of single Korean letters are others.
   const plain = WITHOUT_WORDS.test(char) ? (TWO_KEYS.get(char) ?? char) : char.normalize('NFKD').toLowerCase();
-  return [...plain].filter((key) => !SKIPPED.test(key));
+  return [...plain].flatMap((key) => (SKIPPED.test(key) ? [] : [...(TYPED_AS[key] ?? key)]));
 }
 
 /** The keys that type a text, without spaces. */

@@ -85,6 +85,8 @@ export const EMPTY = Object.freeze({
   pictures: new Map(),
   /** Those of them who are bots. */
   bots: new Set(),
+  /** Those whose accounts are deleted. */
+  deletedUsers: new Set(),
   /** Users whose name and picture the browser kept from earlier, until the server has sent them. */
   restoredNames: new Set(),
   presence: new Map(),
@@ -100,6 +102,9 @@ export const EMPTY = Object.freeze({
   blocks: new Set(),
   /** The messages of blocked users that the user has asked to see (state/blocked.js). */
   shownBlocked: new Set(),
+  /** Which of them have given a reaction, and which messages they have pinned. */
+  blockedReactions: new Map(),
+  blockedPins: new Set(),
   /** The number of unread entries in the inbox (state/inbox.js). */
   inboxUnread: 0,
   inboxChanges: 0,

@@ -139,7 +139,8 @@ export interface State {
   refused: string | null;
   panel: string | null;
   peopleShown: boolean;
-  rooms: ReadonlyMap<string, Room>;
+  /** `closed` says why nobody can write in a direct room (state/blocked.js). */
+  rooms: ReadonlyMap<string, Room & { closed?: 'blocked' | 'deleted' | undefined }>;
   nextRooms: string | null | undefined;
   roomsStatus: 'current' | 'stale' | 'partial';
   sections: OwnSections | null;
@@ -161,6 +162,7 @@ export interface State {
   productName: string | null;
   pictures: ReadonlyMap<string, string>;
   bots: ReadonlySet<string>;
+  deletedUsers: ReadonlySet<string>;
   restoredNames: ReadonlySet<string>;
   presence: ReadonlyMap<string, Presence>;
   members: ReadonlyMap<string, { list: Member[]; next: string | null }>;
@@ -171,6 +173,8 @@ export interface State {
   contactsPartial: boolean;
   blocks: ReadonlySet<string>;
   shownBlocked: ReadonlySet<string>;
+  blockedReactions: ReadonlyMap<string, { count: number; users: string[] }>;
+  blockedPins: ReadonlySet<string>;
   inboxUnread: number;
   inboxChanges: number;
   pausedUntil_ms: number;

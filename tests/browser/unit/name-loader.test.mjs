@@ -61,10 +61,21 @@ test('a name that failed for a moment is loaded when it is shown again', async (
   assert.equal(store.state.names.get('minji'), 'Minji');
 });
 
-test('a deleted user who is still in a list of members has a name in the language of the page', async () => {
+test('a deleted user is known by the flag, and a list that lacks the flag has the profile read', async () => {
   const { store } = visitedBefore();
+  const load = (profile) =>
+    store.dispatch({ type: 'names_loaded', profiles: [{ user: 'haru', display_name: 'Deleted user', ...profile }] });
+  const known = () => [store.state.names.get('haru'), store.state.restoredNames.has('haru')];
   await chooseLanguage('ko');
-  store.dispatch({ type: 'names_loaded', profiles: [{ user: 'haru', display_name: 'Deleted user' }] });
-  await chooseLanguage('en');
-  assert.equal(store.state.names.get('haru'), '탈퇴한 사용자');
+  try {
+    load({ created_ms: 1 });
+    assert.deepEqual(known(), ['Deleted user', false]);
+    load({});
+    assert.deepEqual(known(), ['Deleted user', true]);
+    load({ deleted: true });
+    load({});
+    assert.deepEqual(known(), ['탈퇴한 사용자', false]);
+  } finally {
+    await chooseLanguage('en');
+  }
 });

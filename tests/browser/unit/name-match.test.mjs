@@ -70,3 +70,15 @@ test('a server is asked for whole syllables', () => {
   assert.deepEqual(serverPrefixes('ㅁㅈ'), []);
   assert.deepEqual(serverPrefixes(' min'), ['min']);
 });
+
+test('a name is found as the server finds it, also by letters that have a stroke or stand for two', () => {
+  const pairs = {
+    jose: 'José Núñez',
+    민수: '김민수',
+    soren: 'Søren',
+    duc: 'Nguyễn Đức',
+    isik: 'Işık',
+    strauss: 'Strauß',
+  };
+  for (const [typed, name] of Object.entries(pairs)) assert.ok(finds(typed, name), typed);
+});

@@ -50,8 +50,8 @@ test('a closed server allows what the profile lists, and the direct rooms that a
   const rooms = new Map([['R', roomOf({}, { kind: 'direct', peer: { user: 'haru' } })]]);
   const offered = (me) => [
     allows({ me }, 'rename'),
-    mayWriteTo({ me, rooms }, 'jun'),
-    mayWriteTo({ me, rooms }, 'haru'),
+    mayWriteTo({ me, rooms, deletedUsers: new Set() }, 'jun'),
+    mayWriteTo({ me, rooms, deletedUsers: new Set() }, 'haru'),
   ];
   assert.deepEqual(offered({}), [true, true, true]);
   assert.deepEqual(offered({ may: [] }), [false, false, true]);

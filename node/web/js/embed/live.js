@@ -6,6 +6,7 @@ import { WatchedRoom } from '../../../../sdk/typescript/src/watch/watch.js';
 import { h } from '../dom.js';
 import { signalsView } from '../views/rooms/signals.js';
 import { followLook, withListeners } from './link.js';
+import { liveBlocks } from './live-blocks.js';
 import { liveComposer } from './live-composer.js';
 import { liveMessages } from './live-messages.js';
 import { liveWords, setText, withNumber } from './live-words.js';
@@ -76,6 +77,7 @@ function show(link, client, watch) {
   const title = h('h1', { dir: 'auto' });
   const watchers = h('span', { class: 'watchers' });
   const messages = liveMessages();
+  const isShown = liveBlocks(client, drawSoon);
   const signals = signalsView((kind) => watch.signal(kind));
   const composer = liveComposer(watch, drawSoon);
   const foot = h('footer', {}, signals.el, composer.el);
@@ -101,7 +103,7 @@ function show(link, client, watch) {
     setText(watchers, end ? '' : crowd);
     signals.update(end ? [] : (room?.signals ?? []), watch.maySignal, words.signals);
     composer.update(words, end ?? (isGuest(client.user) ? 'guest' : null));
-    messages.update(watch.messages, words, room !== undefined);
+    messages.update(watch.messages.filter(isShown), words, room !== undefined);
   }
 
   watch.on('change', drawSoon);

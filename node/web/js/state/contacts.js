@@ -1,4 +1,4 @@
-// Relations to other users: invitations, contacts, contact requests and blocks.
+// Relations to other users: invitations, contacts and contact requests.
 
 import { withProfiles } from './profiles.js';
 
@@ -34,15 +34,6 @@ export const contacts = {
     const contacts =
       what === 'none' ? without(state.contacts, user) : new Map(state.contacts).set(user, { state: what, at_ms });
     return { ...state, contacts };
-  },
-
-  blocks_loaded: (state, { blocks, first }) => ({
-    ...state,
-    blocks: new Set([...(first ? [] : state.blocks), ...blocks.map(({ user }) => user)]),
-  }),
-
-  block_heard(state, { user, blocked }) {
-    return { ...state, blocks: blocked ? new Set(state.blocks).add(user) : without(state.blocks, user) };
   },
 };
 

@@ -1,4 +1,4 @@
-// The notice of a room: its newest pin. An entry is `{ message, outdated }`. `message` is null if there is none.
+// The notice of a room: its newest pin by somebody who is not blocked. An entry is `{ message, outdated }`. `message` is null if there is none.
 // `outdated` is null, or a new object whenever the server has to be asked (sync/notice.js).
 
 import { applyToRows } from '../sdk.js';
@@ -12,11 +12,12 @@ const askAgain = (state, room, message = state.notices.get(room)?.message ?? nul
   room === null ? state : put(state, room, { message, outdated: {} });
 
 function heard(state, { event }) {
-  const { room, kind, target, on, before } = event;
+  const { room, kind, user, target, on, before } = event;
   const known = state.notices.get(room);
   if (known === undefined || !KINDS.has(kind)) return state;
   const { message, outdated } = known;
   const isHit = message !== null && (kind === 'expired' ? message.seq < before : message.seq === target);
+  if (kind === 'pinned' && on && state.blocks.has(user)) return state;
   if (kind === 'pinned' && on) {
     // Most readers have the message, so a large room does not ask all at once.
     const pinned = outdated === null ? messageAt(state, room, target) : undefined;

@@ -41,6 +41,6 @@ export function knownPeople({ contacts, names, me, ...state }) {
   const person = (user) => ({ user, name: names.get(user) ?? user });
   const others = [...names.keys()].filter((user) => !close.has(user));
   return [...close, ...others]
-    .filter((user) => user !== me?.user && user !== SYSTEM)
+    .filter((user) => user !== me?.user && user !== SYSTEM && !state.deletedUsers.has(user))
     .map((user) => ({ ...person(user), isClose: close.has(user) }));
 }

@@ -44,7 +44,7 @@ export function may(room, what, now_ms = Date.now()) {
   const { my, kind, archived, rights } = room;
   if (my?.state !== 'joined' || (SPEAKING.has(what) && isMuted(room, now_ms))) return false;
   if (what === 'send' && isFrozen(room)) return false;
-  if (kind === 'direct') return IN_DIRECT.has(what);
+  if (kind === 'direct') return IN_DIRECT.has(what) && !room.closed;
   if (archived && !IN_ARCHIVE.has(what)) return false;
   return rankOf(my.role) >= rankOf(FIXED[what] ?? rights?.[what] ?? SETTABLE[what]);
 }
@@ -61,6 +61,7 @@ export const mayRead = (state, id) => state.rooms.get(id)?.my?.state === 'joined
 export function readOnlyReason(room, now_ms) {
   if (room.my?.state !== 'joined') return null;
   if (room.archived) return { why: 'archived' };
+  if (room.closed) return { why: room.closed };
   const { muted_until_ms } = room.my;
   if (isMuted(room, now_ms))
     return muted_until_ms < Number.MAX_SAFE_INTEGER
@@ -134,4 +135,5 @@ export const directRoomWith = ({ rooms }, user) =>
   [...rooms.values()].find((room) => room.kind === 'direct' && !room.secret && room.my && room.peer?.user === user);
 
 /** Who may make no rooms still has the direct rooms that are there. */
-export const mayWriteTo = (state, user) => allows(state, 'create_rooms') || directRoomWith(state, user) !== undefined;
+export const mayWriteTo = (state, user) =>
+  !state.deletedUsers.has(user) && (allows(state, 'create_rooms') || directRoomWith(state, user) !== undefined);

@@ -80,10 +80,10 @@ export const presenceOf = (state, user) => state.presence.get(user)?.state ?? 'o
 
 export const isOnline = (state, user) => presenceOf(state, user) !== 'offline';
 
-/** The status text of a user, or an empty string if there is none or it has expired. */
+/** The status text of a user, or an empty string if there is none, it has expired or the user is blocked. */
 export function statusOf(state, user, now_ms) {
   const status = state.presence.get(user)?.status;
-  if (!status || status.expires_ms <= now_ms) return '';
+  if (!status || status.expires_ms <= now_ms || state.blocks.has(user)) return '';
   return [status.emoji, status.text].filter(Boolean).join(' ');
 }
 
@@ -93,16 +93,19 @@ export function ownStatus(state, now_ms) {
   return status && !(status.expires_ms <= now_ms) && (status.text || status.emoji) ? status : null;
 }
 
+/** Whether the page shows what this user does. */
+const isOther = ({ me, blocks }, user) => user !== me?.user && !blocks.has(user);
+
 /** Other users who are typing in a room. */
 export const typingIn = (state, room) =>
-  [...(state.typing.get(room)?.keys() ?? [])].filter((user) => user !== state.me?.user);
+  [...(state.typing.get(room)?.keys() ?? [])].filter((user) => isOther(state, user));
 
 /**
  * Other users who have read a message, and those who have only received it. Who came later is neither.
  * @param {string[]} [lacking] They could not decrypt it, wherever their markers are.
  */
 export function receiptsAt(state, room, seq, lacking = []) {
-  const wasThere = ([user, { since = 0 }]) => user !== state.me?.user && since < seq && !lacking.includes(user);
+  const wasThere = ([user, { since = 0 }]) => isOther(state, user) && since < seq && !lacking.includes(user);
   const others = [...(state.receipts.get(room) ?? [])].filter(wasThere);
   const read = others.filter(([, mark]) => mark.read_seq >= seq).map(([user]) => user);
   const received = others.filter(([, mark]) => mark.read_seq < seq && mark.received_seq >= seq).map(([user]) => user);
@@ -110,6 +113,8 @@ export function receiptsAt(state, room, seq, lacking = []) {
 }
 
 /** Seq → how many people besides the user have not read that message of the room. Empty if that is not known. */
-export function notReadIn({ receipts, bots, me }, room, events) {
-  return receipts.has(room) ? countNotRead(events, receipts.get(room).values(), [me?.user, ...bots]) : new Map();
+export function notReadIn({ receipts, bots, blocks, me }, room, events) {
+  return receipts.has(room)
+    ? countNotRead(events, receipts.get(room).values(), [me?.user, ...bots, ...blocks])
+    : new Map();
 }

@@ -10,11 +10,8 @@ const UNNAMED_SYSTEM = 'Server';
 /** The name that the product has given the system, or else one in the language of the page. */
 export const systemName = ({ productName }) => productName ?? t('server.name');
 
-/** Lists of members and contacts have no field `deleted`, and keep a deleted user for a moment under this name. */
-const DELETED_NAME = 'Deleted user';
-
-/** Deleted users have a name in the language of the page. */
-const nameOf = ({ display_name }) => (display_name === DELETED_NAME ? t('delete.user') : display_name);
+/** Lists of release 0.6.0 have no field `deleted`. Behind this name only the whole profile tells. */
+const isUnsure = ({ display_name, created_ms }) => display_name === 'Deleted user' && created_ms === undefined;
 
 /** A user where the page shows ids, as on the staff page. */
 export const handleOf = (user) => (user === SYSTEM ? t('server.name') : `@${user}`);
@@ -65,16 +62,21 @@ export function withProfiles(state, profiles, { partial = false } = {}) {
     new Set(state.bots),
     new Set(state.restoredNames),
   ];
+  const deletedUsers = new Set(state.deletedUsers);
   let { productName } = state;
   for (const profile of profiles) {
     if (partial && profile.display_name === profile.user) continue;
     if (profile.user === SYSTEM && profile.display_name)
       productName = profile.display_name === UNNAMED_SYSTEM ? null : profile.display_name;
-    names.set(profile.user, profile.user === SYSTEM ? systemName({ productName }) : nameOf(profile));
-    restoredNames.delete(profile.user);
+    // A deletion is final, whatever an older response says.
+    if (profile.deleted) deletedUsers.add(profile.user);
+    const name = deletedUsers.has(profile.user) ? t('delete.user') : profile.display_name;
+    names.set(profile.user, profile.user === SYSTEM ? systemName({ productName }) : name);
+    if (isUnsure(profile) && !deletedUsers.has(profile.user)) restoredNames.add(profile.user);
+    else restoredNames.delete(profile.user);
     if (profile.bot) bots.add(profile.user);
     if (profile.picture) pictures.set(profile.user, profile.picture);
     else pictures.delete(profile.user);
   }
-  return { names, pictures, bots, restoredNames, productName };
+  return { names, pictures, bots, deletedUsers, restoredNames, productName };
 }

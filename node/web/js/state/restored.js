@@ -17,6 +17,7 @@ export function toSave(state) {
   const savedNames = new Map([...names].slice(-NAMES_SAVED));
   return {
     ...{ me, session, limits, open, contacts, blocks, sections, saved, notify },
+    deletedUsers: new Set([...state.deletedUsers].filter((user) => savedNames.has(user))),
     rooms: new Map([...rooms].slice(0, ROOMS_SAVED).map(([id, room]) => [id, sealedRoom(room)])),
     names: savedNames,
     pictures: new Map([...pictures].filter(([user]) => savedNames.has(user))),

@@ -14,7 +14,8 @@ export function createOwnProfile(store, call, client) {
 
   /** Only `me` is sure to say what the user may do. */
   function changed(answer) {
-    const profile = { may: store.state.me?.may, may_not: store.state.me?.may_not, ...answer };
+    const { may, may_not, may_erase } = store.state.me ?? {};
+    const profile = { may, may_not, may_erase, ...answer };
     store.dispatch({ type: 'me_loaded', profile });
     tabs.postMessage(profile);
   }

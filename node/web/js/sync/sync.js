@@ -89,13 +89,15 @@ export function createSync(
   }
 
   async function reloadAll() {
-    const [profile] = await Promise.all([call('me'), loadRooms(true)]);
+    const blocks = loadBlocks();
+    // Nothing is drawn before it is known whose messages are folded. A failure is that of `loadRelations`.
+    const [profile] = await Promise.all([call('me'), loadRooms(true, undefined, blocks.catch(ignore))]);
     store.dispatch({ type: 'me_loaded', profile });
     outdated = false;
     if (store.state.open !== null) void openRoom(store.state.open, true);
     for (const room of store.state.timelines.keys()) void fillGap(room);
     loadPeers();
-    loadRelations().catch(ifOverloaded(rereads.relations));
+    loadRelations(blocks).catch(ifOverloaded(rereads.relations));
   }
 
   /** Also loads what has happened in rooms that are back: the cursor may have passed it. */
@@ -118,8 +120,8 @@ export function createSync(
   }
 
   /** Loads invitations, blocks, and the first page of contacts. */
-  async function loadRelations() {
-    const [waiting, known] = await Promise.all([call('invitations'), call('contacts', { limit: 200 }), loadBlocks()]);
+  async function loadRelations(blocks = loadBlocks()) {
+    const [waiting, known] = await Promise.all([call('invitations'), call('contacts', { limit: 200 }), blocks]);
     store.dispatch({ type: 'invitations_loaded', ...waiting });
     store.dispatch({ type: 'contacts_loaded', first: true, ...known });
     rereads.relations.after({ stale: waiting.stale || known.stale });
@@ -162,10 +164,10 @@ export function createSync(
     for (const { room } of direct.slice(0, PEERS_LOADED)) loadMembers(room).catch(ignore);
   }
 
-  async function loadRooms(first, before) {
+  async function loadRooms(first, before, ready) {
     const next = first ? {} : { next: store.state.nextRooms };
     const read = (first ? call : userCall)('rooms', { limit: ROOMS_PAGE, ...next });
-    const [[answer, events], changes] = await listChanges.during(overtaking.during(read));
+    const [[[answer], events], changes] = await listChanges.during(overtaking.during(Promise.all([read, ready])));
     const isAdded = new Map(changes);
     const rooms = answer.rooms.filter(({ room }) => isAdded.get(room) !== false);
     if (changes.length > 0) before ??= new Map([...store.state.rooms].filter(([room]) => !isAdded.get(room)));

@@ -49,7 +49,7 @@ export function keepWriterNames(store, call) {
     const { names, pictures } = store.state;
     // Other names draw all rows again.
     const isSame = names.get(user) === profile.display_name && pictures.get(user) === (profile.picture ?? undefined);
-    if (names.has(user) && !isSame) store.dispatch({ type: 'names_loaded', profiles: [profile] });
+    if (names.has(user) && (!isSame || profile.deleted)) store.dispatch({ type: 'names_loaded', profiles: [profile] });
   }
 
   async function readOwn() {
@@ -58,7 +58,10 @@ export function keepWriterNames(store, call) {
     if (profile.user === me?.user && !isSame) store.dispatch({ type: 'me_loaded', profile });
   }
 
-  store.subscribe(({ open, names, me }, input) => {
+  store.subscribe(({ open, rooms, names, me }, input) => {
+    // Nothing tells that the other user of a direct room has deleted the account.
+    const peer = input.type === 'send_failed' && rooms.get(/** @type {string} */ (input.room))?.peer;
+    if (peer) read(peer.user).catch(() => {});
     // A room that opens loads its members.
     if (input.type === 'room_opened' || input.type === 'session_ended') due.clear();
     if (input.type !== 'event_heard') return;

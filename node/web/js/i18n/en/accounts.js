@@ -72,8 +72,13 @@ export default {
   'delete.title': 'Delete account',
   'delete.goes':
     'Your profile, settings, contacts and place in all rooms are deleted permanently. Rooms that you own get another owner.',
-  'delete.stays':
-    'Your messages and files stay in their rooms, as those of a “Deleted user”. Delete them first if you want them gone. Your username stays in the data, and nobody can get it again, not even you.',
+  'delete.name': 'Your username stays in the data, and nobody can get it again, not even you.',
+  'delete.messages': 'Your messages',
+  'delete.keep': 'Keep them',
+  'delete.keepText': 'Your messages and files stay in their rooms, as those of a “Deleted user”.',
+  'delete.erase': 'Delete them too',
+  'delete.eraseText':
+    'Your messages, files and reactions are deleted in all rooms. What others have forwarded or downloaded stays.',
   'delete.password': 'Your password',
   'delete.submit': 'Delete my account',
   'delete.done': 'Your account has been deleted.',

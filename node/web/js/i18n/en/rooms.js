@@ -119,6 +119,8 @@ export default {
   'right.delete_others': 'Delete other people’s messages',
 
   'readonly.archived': 'This room is archived and read-only.',
+  'readonly.blocked': 'You have blocked this person.',
+  'readonly.deleted': 'This account has been deleted.',
   'readonly.muted': 'You are muted in this room until {time}.',
   'readonly.mutedForGood': 'You are muted in this room.',
   'readonly.role': 'You don’t have permission to write in this room.',

@@ -73,8 +73,12 @@ export default {
   'delete.title': '계정 삭제',
   'delete.goes':
     '프로필, 설정, 연락처와 참여 중인 모든 방의 자리가 완전히 삭제돼요. 내가 방장인 방은 다른 사람이 방장이 돼요.',
-  'delete.stays':
-    '메시지와 파일은 ‘탈퇴한 사용자’의 것으로 방에 남아요. 없애려면 먼저 지워 주세요. 아이디는 데이터에 남고, 본인을 포함해 누구도 다시 쓸 수 없어요.',
+  'delete.name': '아이디는 데이터에 남고, 본인을 포함해 누구도 다시 쓸 수 없어요.',
+  'delete.messages': '내 메시지',
+  'delete.keep': '남겨 두기',
+  'delete.keepText': '메시지와 파일은 ‘탈퇴한 사용자’의 것으로 방에 남아요.',
+  'delete.erase': '함께 삭제하기',
+  'delete.eraseText': '모든 방에서 내 메시지, 파일, 반응이 삭제돼요. 다른 사람이 전달했거나 내려받은 것은 남아요.',
   'delete.password': '비밀번호',
   'delete.submit': '내 계정 삭제',
   'delete.done': '계정이 삭제됐어요.',

@@ -119,6 +119,8 @@ export default {
   'right.delete_others': '다른 사람의 메시지 삭제',
 
   'readonly.archived': '보관된 방이라 읽기만 할 수 있어요.',
+  'readonly.blocked': '차단한 사람이에요.',
+  'readonly.deleted': '탈퇴한 사용자라 메시지를 보낼 수 없어요.',
   'readonly.muted': '{time}까지 이 방에서 말할 수 없어요.',
   'readonly.mutedForGood': '이 방에서 말할 수 없어요.',
   'readonly.role': '이 방에서는 읽기만 할 수 있어요.',

@@ -1,6 +1,7 @@
 // Reads new messages of others to screen readers. One that is written live is read once, at its end.
 
 import { h } from '../../dom.js';
+import { isFolded } from '../../state/blocked.js';
 import { isWriting } from '../../state/messages.js';
 import { authorName } from '../../state/profiles.js';
 import { endAfterText } from './live.js';
@@ -16,6 +17,7 @@ export function createAnnouncer() {
     writing = new Set(events.filter(isWriting).map(({ seq }) => seq));
     const words = news
       .filter((message) => !isWriting(message) && !message.deleted && message.user !== state.me?.user)
+      .filter((message) => !isFolded(state, message))
       .flatMap((message) => [
         `${authorName(state, message)}: ${previewText(message, state)}`,
         endAfterText(message) ?? [],

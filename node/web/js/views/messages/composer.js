@@ -17,9 +17,11 @@ import { bytesOf, charactersLeft } from '../../text/length.js';
 import { attachmentsView } from '../files/attachments.js';
 import { voiceRecorder } from '../files/voice-recorder.js';
 import { IS_APPLE } from '../keys.js';
+import { setBlocked } from '../people/person-actions.js';
 import { newPollDialog } from '../polls/new-poll.js';
 import { inviteMentioned } from '../rooms/invite.js';
 import { openEmojiPicker } from '../shared/emoji-picker.js';
+import { actionButton } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
 import { commandList } from './command-list.js';
 import { draftTargetView } from './draft-target.js';
@@ -83,6 +85,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     button,
   );
   const readOnlyNote = h('p', { class: 'read-only-note', role: 'status', hidden: true });
+  const unblock = actionButton(t('contacts.unblock'), unblockPeer, { hidden: true, data: { do: 'unblock' } }, toast);
   const el = h(
     'form',
     {
@@ -97,6 +100,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     box,
     recorder.bar,
     readOnlyNote,
+    unblock,
   );
   let readOnlyTimer = 0;
   let bytesMax = Infinity;
@@ -281,11 +285,18 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     ({ limits } = state);
   }
 
+  async function unblockPeer() {
+    await setBlocked(app, app.store.state.rooms.get(id).peer.user, false);
+    app.store.paint();
+    input.focus();
+  }
+
   function updateReadOnly(state) {
     const room = state.rooms.get(id);
     const reason = room && readOnlyReason(room, Date.now());
     box.hidden = Boolean(reason) || !recorder.bar.hidden;
     readOnlyNote.hidden = !reason;
+    unblock.hidden = reason?.why !== 'blocked';
     const words = reason ? t(`readonly.${reason.why}`, { time: reason.until_ms && fullTime(reason.until_ms) }) : '';
     if (readOnlyNote.textContent !== words) readOnlyNote.textContent = words;
     clearTimeout(readOnlyTimer);

@@ -36,7 +36,7 @@ export function messageRow(app, place, row, state) {
         row.folded ? blockedBubble(app, room, message) : bubble(app, message, state),
         stamp(row, state, row.mayStop && stopButton(app, message)),
       ),
-      endNote(message, state),
+      !row.folded && endNote(message, state),
       !row.folded && row.mayPress && messageButtons(app, message),
       !row.folded && pressedNote(message),
       !row.folded && !isPreviewed(state, room) && webCard(app, room, message, state),
@@ -106,7 +106,7 @@ const classesOf = (row) =>
     row.own ? 'own' : 'other',
     row.first && 'first',
     row.last && 'last',
-    isWriting(row.event) && 'writing',
+    isWriting(row.event) && !row.folded && 'writing',
     row.status !== 'logged' && row.status,
   ]
     .filter(Boolean)

@@ -1,6 +1,7 @@
 // The pinned messages of a room. A click shows the message in the room.
 
 import { shortTime, t } from '../../i18n/index.js';
+import { notByBlocked } from '../../state/blocked.js';
 import { may } from '../../state/permissions.js';
 import { v } from '../../vdom.js';
 import { vButton } from '../shared/live-list.js';
@@ -14,7 +15,9 @@ export function pinsPanel(app, room) {
       messageOf: ({ event }) => ({ room, seq: event.seq }),
       isChangedBy: (event) => event.room === room && event.kind === 'pinned',
       load: (next) =>
-        app.call('pins', { room, ...(next && { next }) }).then((page) => ({ rows: page.pins, next: page.next })),
+        app
+          .call('pins', { room, ...(next && { next }) })
+          .then((page) => ({ rows: page.pins.filter(notByBlocked(app.store.state)), next: page.next })),
       row: ({ event, user, at_ms }, reload) => {
         app.sync.requestName(user);
         const by = app.store.state.names.get(user) ?? `@${user}`;

@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { notByBlocked } from '../../state/blocked.js';
 
 /** A pointer that only passes asks the server nothing. */
 const PAUSE_MS = 200;
@@ -46,7 +47,7 @@ function tipAt(app, room, button) {
     const seq = Number(button.closest('.message').dataset.seq);
     const { reactions } = await app.call('reactions', { room, seq, emoji: button.dataset.emoji, limit: NAMES_MAX });
     if (until.signal.aborted || reactions.length === 0) return;
-    const users = reactions.map(({ user }) => user);
+    const users = reactions.filter(notByBlocked(app.store.state)).map(({ user }) => user);
     for (const user of users) app.sync.requestName(user);
     button.after(tip);
     button.setAttribute('aria-describedby', tip.id);

@@ -1,6 +1,7 @@
 // The users who reacted to a message.
 
 import { t } from '../../i18n/index.js';
+import { notByBlocked } from '../../state/blocked.js';
 import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
 import { pagedList } from '../shared/paged-list.js';
@@ -20,7 +21,7 @@ export function reactionsDialog(app, room, seq) {
         load: (next) =>
           app
             .call('reactions', { room, seq, ...(next && { next }) })
-            .then((page) => ({ rows: page.reactions, next: page.next })),
+            .then((page) => ({ rows: page.reactions.filter(notByBlocked(app.store.state)), next: page.next })),
         row,
       }).el,
     ),

@@ -2,7 +2,7 @@
 // The rows of a timeline as plain values: days, messages grouped by author, and room events. Needs no browser.
 
 import { dayOf, t } from '../../i18n/index.js';
-import { isFolded } from '../../state/blocked.js';
+import { isFolded, withoutBlocked } from '../../state/blocked.js';
 import { isPicture, typeOf } from '../../state/files.js';
 import { isWriting, newsAt, wasSentBy } from '../../state/messages.js';
 import { isFrozen, isMuted, isPreviewed, mayStop } from '../../state/permissions.js';
@@ -100,7 +100,7 @@ export function rowsOf(state, content) {
       rows.push({ key: `day-${day}`, type: 'day', at_ms: event.at_ms, today: dayOf(Date.now()) });
     }
     if (event === firstNew) rows.push({ key: 'divider', type: 'divider' });
-    addEvent(rows, event.kind === 'message' ? withWaitingChanges(state, event) : event, me);
+    addEvent(rows, event.kind === 'message' ? withWaitingChanges(state, withoutBlocked(state, event)) : event, me);
     if (event.seq === root && event.kind === 'message')
       rows.push({ key: 'replies', type: 'replies', n: replyCount(event.replies) });
   }
@@ -206,9 +206,11 @@ function addLooks(rows, state, { room: id, isFlat = false }) {
     row.picture = row.first && !row.own && state.pictures.get(row.user);
     row.named = row.first && !row.own && (isFlat || !direct || row.user === SYSTEM);
     row.namesake =
-      row.named && members.filter((each) => (each.nickname ?? state.names.get(each.user)) === row.name).length > 1;
+      row.named &&
+      !state.deletedUsers.has(row.user) &&
+      members.filter((each) => (each.nickname ?? state.names.get(each.user)) === row.name).length > 1;
     if (event.buttons) row.mayPress = !isMuted(room) && !isFrozen(room) && !isPreviewed(state, id);
-    if (isWriting(event))
+    if (isWriting(event) && !row.folded)
       row.mayStop = mayStop(room, event, state.me?.user, messageAt(state, id, event.reply ?? event.thread));
   });
 }

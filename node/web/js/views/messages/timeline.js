@@ -5,12 +5,14 @@
 import { h, icon, iconButton } from '../../dom.js';
 import { host } from '../../host.js';
 import { dayText, errorText, t } from '../../i18n/index.js';
+import { shownEvents } from '../../state/blocked.js';
 import { newsAt, readThrough } from '../../state/messages.js';
 import { isMuted } from '../../state/permissions.js';
 import { unreadAt, windowOf } from '../../state/reading.js';
 import { mentionedInPlain } from '../../state/secret.js';
 import { PAGE, WINDOW } from '../../state/timeline.js';
 import { createQuoteLoader } from '../../sync/quotes.js';
+import { createReactorLoader } from '../../sync/reactors.js';
 import { createAnnouncer } from './announcer.js';
 import { JOINS_NAMED } from './event-text.js';
 import { dateDialog } from './go-to-date.js';
@@ -100,6 +102,7 @@ export function timelineView(app, room, thread) {
   const el = h('div', { class: 'timeline' }, skippedBar, day, scroll, jump, announcer.el);
   const anchor = createScrollAnchor(scroll, rows.rowsBetween, rows.rowAt);
   const requestQuote = createQuoteLoader(store, app.call, room);
+  const requestReactors = createReactorLoader(store, app.call);
   /** @type {unknown[]} */
   let drawnFrom = [];
   /** @type {Timeline | Thread | undefined} */
@@ -139,6 +142,8 @@ export function timelineView(app, room, thread) {
       pictures,
       uploads,
       waiting,
+      state.blockedReactions,
+      state.blockedPins,
     ];
   }
 
@@ -159,7 +164,8 @@ export function timelineView(app, room, thread) {
     // The server's first page replaces what the browser had kept. The room opens only then, unless the user has scrolled.
     if (drawn?.restored && !log.restored && (drawn.following || log.divider !== null)) positioned = false;
     drawn = log;
-    const events = 'root' in log && log.root !== null && !log.older ? [log.root, ...log.events] : log.events;
+    const all = 'root' in log && log.root !== null && !log.older ? [log.root, ...log.events] : log.events;
+    const events = shownEvents(state, all);
     const waiting = log.newest ? (state.outbox.get(room) ?? NONE) : NONE;
     const content = { room, root: thread ?? null, events, waiting, divider: log.divider, isFlat: isFlat() };
     el.classList.toggle('flat', content.isFlat);
@@ -187,7 +193,7 @@ export function timelineView(app, room, thread) {
     setHidden(again, !('error' in log) || log.error === null || state.connection.state !== 'online');
   }
 
-  /** Asks for the names and the quoted messages of the rows near the view. */
+  /** Asks for the names, the quoted messages and the reactions of the rows near the view. */
   function requestMissing() {
     let joins = 0;
     for (const event of rows.nearEvents()) {
@@ -199,6 +205,7 @@ export function timelineView(app, room, thread) {
         users.push(event.forward?.user ?? false, ...mentionedInPlain(store.state, room, event));
       for (const user of users) if (typeof user === 'string') app.sync.requestName(user);
       if (event.kind === 'message' && event.reply !== undefined && !event.deleted) requestQuote(event.reply);
+      if (event.kind === 'message') requestReactors(event);
     }
   }
 

@@ -72,7 +72,7 @@ export function peopleView(app, id, close) {
         'span',
         { class: 'member-name' },
         v('span', {}, name, own && ` (${t('room.you')})`),
-        v('small', {}, status || `@${member.user}`),
+        v('small', {}, status || (!state.deletedUsers.has(member.user) && `@${member.user}`)),
       ),
       here !== 'offline' && v('span', { class: 'sr-only' }, t(`presence.${here}`)),
       member.bot && v('span', { class: 'role' }, t('message.program')),

@@ -8,12 +8,19 @@ import { offersSelfChat, selfChatButton } from '../rooms/self-chat.js';
 import { vButton } from '../shared/live-list.js';
 import { reportDialog } from './report.js';
 
+export async function setBlocked(app, user, blocked) {
+  await app.call(blocked ? 'block' : 'unblock', { user });
+  app.store.dispatch({ type: 'block_heard', user, blocked });
+  if (blocked) app.store.dispatch({ type: 'contact_heard', user, state: 'none' });
+}
+
 /**
  * Returns the buttons in two groups: `first` for every day, and `more`. `close` closes the dialogs around them when a room
  * opens.
  */
 export function personActions(app, user, close) {
-  const { contacts, blocks, bots, me } = app.store.state;
+  const { contacts, blocks, bots, deletedUsers, me } = app.store.state;
+  if (deletedUsers.has(user)) return { first: [], more: [] };
   if (user === me?.user) {
     const chat = v(Hosted, { build: () => selfChatButton(app, close) });
     return { first: offersSelfChat(app.store.state) ? [chat] : [], more: [] };
@@ -24,12 +31,7 @@ export function personActions(app, user, close) {
       const answer = await app.call(op, { user });
       if (answer.state) app.store.dispatch({ type: 'contact_heard', ...answer });
     });
-  const block = (name, blocked) =>
-    button(name, blocked ? 'danger' : null, async () => {
-      await app.call(name, { user });
-      app.store.dispatch({ type: 'block_heard', user, blocked });
-      if (blocked) app.store.dispatch({ type: 'contact_heard', user, state: 'none' });
-    });
+  const block = (name, blocked) => button(name, blocked ? 'danger' : null, () => setBlocked(app, user, blocked));
   const report = vButton('report', t('message.report'), () => reportDialog(app, { user }));
   if (blocks.has(user)) return { first: [block('unblock', false)], more: [report] };
   const write =

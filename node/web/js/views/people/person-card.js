@@ -46,6 +46,8 @@ async function read(app, user) {
 
 function content(app, user, { state, profile, leave }) {
   const name = state.names.get(user) ?? user;
+  if (state.deletedUsers.has(user))
+    return v('div', { class: 'person-who' }, vPersonAvatar(app, user, name), v('strong', {}, name));
   const here = presenceOf(state, user);
   const own = user === state.me?.user;
   const status = statusOf(state, user, Date.now());

@@ -1,6 +1,7 @@
 // Who has voted in an open poll, and for what.
 
 import { t } from '../../i18n/index.js';
+import { notByBlocked } from '../../state/blocked.js';
 import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
 import { pagedList } from '../shared/paged-list.js';
@@ -24,7 +25,7 @@ export function votersDialog(app, { room, seq, content }) {
   };
   const load = async (next) => {
     const page = await app.call('poll_votes', { room, seq, ...(next && { next }) });
-    return { rows: page.votes, next: page.next };
+    return { rows: page.votes.filter(notByBlocked(app.store.state)), next: page.next };
   };
   const { el } = pagedList({ app, load, row });
   openDialog(t('poll.whoVoted'), () => closingWith(app, { room, seq }, el));

@@ -2,6 +2,7 @@
 
 import { h, plainButton, searchInput } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
+import { typedKeys } from '../../name-match.js';
 import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
 import { actionButton, selectField } from '../shared/form.js';
@@ -46,8 +47,10 @@ export function browseDialog(app) {
     }
 
     function draw() {
-      const words = filter.value.trim().toLowerCase();
-      const found = rooms.filter((room) => `${room.title ?? ''}\n${room.topic ?? ''}`.toLowerCase().includes(words));
+      const words = typedKeys(filter.value);
+      const found = rooms.filter((room) =>
+        [room.title, room.topic].some((text) => typedKeys(text ?? '').includes(words)),
+      );
       note.textContent = found.length === 0 && !isPartial ? t('browse.none') : '';
       const rows = found.map((room) => openRoomRow(app, room, close));
       drawList(rows, list);

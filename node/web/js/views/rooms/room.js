@@ -266,7 +266,8 @@ export function roomView(app, id) {
 
 function describe(state, room, here) {
   if (isSelfChat(state, room)) return t('self.text');
-  if (room.kind === 'direct' && room.members === 1 && !room.peer?.deleted) return t('room.peerLeft');
+  if (room.closed === 'deleted') return '';
+  if (room.kind === 'direct' && room.members === 1) return t('room.peerLeft');
   if (room.kind === 'direct')
     return [t(`presence.${here}`), room.peer && statusOf(state, room.peer.user, Date.now())]
       .filter(Boolean)
