@@ -119,3 +119,32 @@ test('a deleted account is logged out everywhere, and its messages stay as those
   await staying.page.locator('.message').getByText('탈퇴한 사용자').first().waitFor();
   await staying.shot('deleted-user-ko');
 });
+
+test('the only admin appoints somebody first, and then deletes the account with its messages', async () => {
+  const own = await startNode({ settings: ['safety.admins=sora'] });
+  try {
+    const [sora, jun] = [await signedUp(own.url, 'sora', '소라'), await signedUp(own.url, 'jun', 'Jun')];
+    const { room } = await jun.post('rooms', { kind: 'open', title: 'Porch' });
+    await sora.post(`rooms/${room}/join`);
+    await sora.post(`rooms/${room}/messages`, { cid: 'one', text: 'my address' });
+    const staying = await personAt(browser, `${own.url}/#${room}`, { token: jun.token });
+    await staying.hears('my address');
+
+    const leaving = await personAt(browser, own.url, { token: sora.token, phone: true, locale: 'ko-KR' });
+    const form = leaving.page.locator('[data-do=delete-account]');
+    await connected(leaving);
+    await leaving.openAccount('privacy');
+    await form.locator('summary').click();
+    await form.locator('input[value=erase]').check();
+    await form.locator('input[name=delete_password]').fill(PASSWORD);
+    await form.locator('button[type=submit]').click();
+    await form.locator('.problem').getByText('다른 사람을 먼저 관리자로').waitFor();
+    await leaving.shot('delete-only-admin-ko');
+    await sora.post('staff/jun', { role: 'admin' });
+    await form.locator('button[type=submit]').click();
+    await leaving.page.getByText('계정이 삭제됐어요.').waitFor();
+    await staying.page.locator('.bubble.deleted').waitFor();
+  } finally {
+    await own.stop();
+  }
+});
