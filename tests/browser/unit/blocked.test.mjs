@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { shownEvents, withoutBlocked } from '../../../node/web/js/state/blocked.js';
 import { may } from '../../../node/web/js/state/permissions.js';
 import { receiptsAt, statusOf } from '../../../node/web/js/state/presence.js';
+import { shownEvents, withoutBlocked } from '../../../node/web/js/state/without-blocked.js';
 import { EMPTY, reduce } from '../../../node/web/js/store.js';
 
 const room = 'yard';

@@ -1,7 +1,7 @@
 // @ts-check
-// Finds out which of the reactions that are drawn come from blocked people (state/blocked.js). A message has only totals.
+// Finds out which of the reactions that are drawn come from blocked people (state/without-blocked.js). A message has only totals.
 
-import { blockedCount, REACTORS_MAX } from '../state/blocked.js';
+import { blockedCount, REACTORS_MAX } from '../state/without-blocked.js';
 import { despiteOverload } from './overload.js';
 
 /** @import { EventMessage, ReactionCount } from '../sdk.js' */

@@ -3,9 +3,9 @@
 
 import { avoidsDisk } from '../../database.js';
 import { t } from '../../i18n/index.js';
-import { isFolded } from '../../state/blocked.js';
 import { isPicture, isVideo } from '../../state/files.js';
 import { messageAt } from '../../state/thread.js';
+import { isFolded } from '../../state/without-blocked.js';
 import { Hosted, v, vIconButton } from '../../vdom.js';
 import { fileCard } from './file-card.js';
 import { fileKey, pictureView, videoView } from './picture.js';

@@ -2,7 +2,7 @@
 
 import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
-import { isFolded } from '../../state/blocked.js';
+import { isFolded } from '../../state/without-blocked.js';
 import { v, vIconButton } from '../../vdom.js';
 import { openRoomPanel } from '../shared/panel.js';
 import { messageList } from '../shared/removed.js';

@@ -1,9 +1,9 @@
 // Reads new messages of others to screen readers. One that is written live is read once, at its end.
 
 import { h } from '../../dom.js';
-import { isFolded } from '../../state/blocked.js';
 import { isWriting } from '../../state/messages.js';
 import { authorName } from '../../state/profiles.js';
+import { isFolded } from '../../state/without-blocked.js';
 import { endAfterText } from './live.js';
 import { previewText } from './message-content.js';
 

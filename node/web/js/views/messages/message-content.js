@@ -1,7 +1,6 @@
 // A message as plain text, and what stands around its bubble: the quoted message, reactions and marks.
 
 import { fullTime, t } from '../../i18n/index.js';
-import { isFolded } from '../../state/blocked.js';
 import { isStoredHere, isVideo } from '../../state/files.js';
 import { withNames } from '../../state/mentions.js';
 import { isWriting } from '../../state/messages.js';
@@ -10,6 +9,7 @@ import { authorName, briefAuthorName } from '../../state/profiles.js';
 import { quotedAt } from '../../state/quotes.js';
 import { unreadInThread } from '../../state/rooms.js';
 import { isSaved } from '../../state/saved.js';
+import { isFolded } from '../../state/without-blocked.js';
 import { plainText } from '../../text/plain-text.js';
 import { shownText } from '../../text/unfinished.js';
 import { v, vIcon } from '../../vdom.js';

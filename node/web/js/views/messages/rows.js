@@ -2,7 +2,6 @@
 // The rows of a timeline as plain values: days, messages grouped by author, and room events. Needs no browser.
 
 import { dayOf, t } from '../../i18n/index.js';
-import { isFolded, withoutBlocked } from '../../state/blocked.js';
 import { isPicture, typeOf } from '../../state/files.js';
 import { isWriting, newsAt, wasSentBy } from '../../state/messages.js';
 import { isFrozen, isMuted, isPreviewed, mayStop } from '../../state/permissions.js';
@@ -11,6 +10,7 @@ import { authorName, SYSTEM } from '../../state/profiles.js';
 import { isOnlyInThread, messageAt } from '../../state/thread.js';
 import { makesRow } from '../../state/timeline.js';
 import { withWaitingChanges } from '../../state/waiting.js';
+import { isFolded, withoutBlocked } from '../../state/without-blocked.js';
 
 /** @import { OutboxEntry, State } from '../../types.js' */
 /** @import { Event, EventMessage } from '../../sdk.js' */

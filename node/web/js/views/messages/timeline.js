@@ -5,12 +5,12 @@
 import { h, icon, iconButton } from '../../dom.js';
 import { host } from '../../host.js';
 import { dayText, errorText, t } from '../../i18n/index.js';
-import { shownEvents } from '../../state/blocked.js';
 import { newsAt, readThrough } from '../../state/messages.js';
 import { isMuted } from '../../state/permissions.js';
 import { unreadAt, windowOf } from '../../state/reading.js';
 import { mentionedInPlain } from '../../state/secret.js';
 import { PAGE, WINDOW } from '../../state/timeline.js';
+import { shownEvents } from '../../state/without-blocked.js';
 import { createQuoteLoader } from '../../sync/quotes.js';
 import { createReactorLoader } from '../../sync/reactors.js';
 import { createAnnouncer } from './announcer.js';

@@ -1,8 +1,8 @@
 // One found message: its room, sender and time, and its text with the found words marked.
 
-import { isFolded } from '../../state/blocked.js';
 import { withNames } from '../../state/mentions.js';
 import { markedParts } from '../../state/search.js';
+import { isFolded } from '../../state/without-blocked.js';
 import { plainWithMarks } from '../../text/plain-text.js';
 import { shownText } from '../../text/unfinished.js';
 import { v } from '../../vdom.js';
