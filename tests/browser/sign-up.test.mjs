@@ -138,7 +138,7 @@ test('the only admin appoints somebody first, and then deletes the account with 
     await form.locator('input[value=erase]').check();
     await form.locator('input[name=delete_password]').fill(PASSWORD);
     await form.locator('button[type=submit]').click();
-    await form.locator('.problem').getByText('다른 사람을 먼저 관리자로').waitFor();
+    await form.locator('.problem').getByText('먼저 다른 사람을 관리자로').waitFor();
     await leaving.shot('delete-only-admin-ko');
     await sora.post('staff/jun', { role: 'admin' });
     await form.locator('button[type=submit]').click();

@@ -4,6 +4,7 @@
 
 export { showMessage } from './routing/show-message.js';
 export { createFileAddresses } from './sync/file-addresses.js';
+export { keepRoomsCurrent } from './sync/room-services.js';
 export { createSearcher } from './sync/searcher.js';
 export { withSecretFiles } from './sync/secret-files.js';
 export { createSender } from './sync/sender.js';

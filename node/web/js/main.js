@@ -20,8 +20,6 @@ import { createAttention } from './sync/attention.js';
 import { createCall, createClient, createUserCall } from './sync/client.js';
 import { createDevice } from './sync/device.js';
 import { createFocus } from './sync/focus.js';
-import { keepLiveTexts } from './sync/live.js';
-import { keepNotice } from './sync/notice.js';
 import { createNotifications } from './sync/notifications.js';
 import { createOwnProfile } from './sync/own-profile.js';
 import { keepSecretVotes } from './sync/polls.js';
@@ -31,7 +29,6 @@ import { keepSections } from './sync/sections.js';
 import { limitSharedSessions } from './sync/session-limit.js';
 import { createSync } from './sync/sync.js';
 import { withWaiting } from './sync/waiting.js';
-import { keepWriterNames } from './sync/writer-names.js';
 import { loadTeam, showTitle } from './team.js';
 import { createUnsentBackup } from './unsent-backup.js';
 import { createUnsentFiles } from './unsent-files.js';
@@ -67,8 +64,7 @@ const client = createClient({
 limitSharedSessions(client);
 const secret = createSecret(store, client, createSecretDevice(store, client));
 const receivePush = secret.pushesTo((name, body) => {
-  if (name === 'part') receivePart(body);
-  if (name === 'profile_changed') void receiveProfile(body);
+  receiveRoomPush?.(name, body);
   app.sync.receivePush(name, body);
   if (!host) app.notifications.receivePush(name, body);
 });
@@ -92,13 +88,12 @@ const unsent = createUnsentStorage(store, files, backup, () => toast(t('unsent.n
 reportUnsent(store);
 const lastState = createLastState(store, () => ownToken !== null && token.read() === ownToken);
 keepHiddenRooms(store);
-keepNotice(store, call);
-const receiveProfile = keepWriterNames(store, call);
 keepSections(store, call, (error) => toast(t('sections.refused', { why: errorText(error) })));
-const receivePart = keepLiveTexts(store, call);
 addEventListener('focus', keepSecretVotes(store, call));
 const worker = createPageWorker({ client, mayReload, onMessage: ({ address }) => target.follow(address) });
 let view = null;
+/** Of the services that begin with the first session. */
+let receiveRoomPush = null;
 /** The token of this tab's session. Another tab may have stored a newer one. */
 let ownToken = null;
 /** The code of the invite link that opened the page, until its dialog opens. */
@@ -205,6 +200,7 @@ function startSession(value, code = null) {
   token.write(value);
   if (chat === null) return void startFirstSession(value, code);
   notes ??= chat.createNotes(app, target.follow);
+  receiveRoomPush ??= chat.keepRoomsCurrent(store, call);
   acceptedCode = code;
   joinCode = code ?? joinCode;
   if (ownToken !== null) void unsent.end({ isLogout: false });
