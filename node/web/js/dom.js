@@ -139,6 +139,13 @@ export function iconButton(name, label, onclick, props = {}) {
 export const plainButton = (name, content, onclick, props) =>
   h('button', { type: 'button', data: { do: name }, onclick, ...props }, content);
 
+/**
+ * Whether a key belongs to an input method, as the Enter that ends a Hangul syllable does. Safari ends the composition
+ * first, so there only the code 229 tells.
+ * @param {KeyboardEvent} key
+ */
+export const isComposing = (key) => key.isComposing || key.keyCode === 229;
+
 /** @type {(label: string, props: Props) => HTMLInputElement} */
 export const searchInput = (label, props) =>
   h('input', { type: 'search', placeholder: label, 'aria-label': label, ...props });

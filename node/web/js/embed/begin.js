@@ -3,7 +3,7 @@
 // a visitor, for a user without rooms, and after a press on its button below the list.
 
 import { newId } from '../../../../sdk/typescript/src/new-id.js';
-import { h, iconButton, plainButton } from '../dom.js';
+import { h, iconButton, isComposing, plainButton } from '../dom.js';
 import { frameWords } from './words.js';
 
 /** @import { Link, RoomUnsent } from './types.js' */
@@ -55,9 +55,8 @@ export function beginView(link, user) {
 
   /** @param {KeyboardEvent} key */
   function pressed(key) {
-    if (key.key === 'Escape' && !key.isComposing) link.tell({ toggle: { open: false } });
-    // With the code 229, Enter ends the composition of a Hangul syllable.
-    if (key.key !== 'Enter' || key.shiftKey || key.isComposing || key.keyCode === 229 || IS_TOUCH.matches) return;
+    if (key.key === 'Escape' && !isComposing(key)) link.tell({ toggle: { open: false } });
+    if (key.key !== 'Enter' || key.shiftKey || isComposing(key) || IS_TOUCH.matches) return;
     key.preventDefault();
     submit();
   }

@@ -2,7 +2,7 @@
 // Makes the chat page the frame of `<madang-chat>`: it follows the element's settings, and reports to it. This runs before
 // the page's own script, which finds it as `host` (host.js). It is bundled alone, so it shares no state with the page.
 
-import { h } from '../dom.js';
+import { h, isComposing } from '../dom.js';
 import { beginView } from './begin.js';
 import { followLook, withListeners } from './link.js';
 import { NOTHING, watchBand } from './sight.js';
@@ -174,8 +174,9 @@ function report({ tell }, host, app) {
     tell({ press: { room, seq, button } });
     return pressed;
   };
-  addEventListener('keydown', ({ key, target, defaultPrevented, isComposing }) => {
+  addEventListener('keydown', (event) => {
+    const { key, target, defaultPrevented } = event;
     const isFree = target instanceof Element && target.matches('body, .room-item, .room-column .composer-input');
-    if (key === 'Escape' && isFree && !defaultPrevented && !isComposing) tell({ toggle: { open: false } });
+    if (key === 'Escape' && isFree && !defaultPrevented && !isComposing(event)) tell({ toggle: { open: false } });
   });
 }

@@ -3,7 +3,7 @@
 // cannot write see the reason instead.
 
 import { avoidsDisk } from '../../database.js';
-import { h, iconButton } from '../../dom.js';
+import { h, iconButton, isComposing } from '../../dom.js';
 import { errorText, fullTime, t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
 import { draftChosen, draftFiles, draftKey, draftTarget, draftText } from '../../state/drafts.js';
@@ -122,8 +122,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
 
   function onKeydown(event) {
     if (lists.some((list) => list.keydown(event))) return;
-    // This Enter ends the composition of a Hangul syllable and does not send.
-    if (event.isComposing || event.keyCode === 229) return;
+    if (isComposing(event)) return;
     if (event.key === 'Escape' && target) {
       event.stopPropagation();
       app.actions.leaveTarget(key);

@@ -1,7 +1,7 @@
 // @ts-check
 // A thread beside its room: its timeline and a composer.
 
-import { h, iconButton, plainButton } from '../../dom.js';
+import { h, iconButton, isComposing, plainButton } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { draftKey, draftTarget } from '../../state/drafts.js';
 import { isPreviewed, may } from '../../state/permissions.js';
@@ -32,7 +32,7 @@ export function threadView(app, id, seq) {
     {
       class: 'thread',
       'aria-label': t('thread.title'),
-      onkeydown: (key) => key.key === 'Escape' && app.threads.close(),
+      onkeydown: (key) => key.key === 'Escape' && !isComposing(key) && app.threads.close(),
     },
     h('header', { class: 'panel-head' }, h('h2', {}, t('thread.title')), isWritable && followButton, closeButton),
     timeline.el,

@@ -1,6 +1,6 @@
 // A field that asks for people. Whoever is chosen becomes a chip. Ids that somebody types or pastes count too.
 
-import { h, icon } from '../../dom.js';
+import { h, icon, isComposing } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { knownPeople } from '../../state/people.js';
 import { isUserId, userId } from '../accounts/account-rules.js';
@@ -119,7 +119,7 @@ export function peoplePicker(app, options) {
   }
 
   function onKeydown(key) {
-    if (list.keydown(key) || key.isComposing) return;
+    if (list.keydown(key) || isComposing(key)) return;
     if (key.key === 'Backspace' && input.value === '' && chosen.length > 0) remove(chosen.at(-1));
   }
 

@@ -1,6 +1,6 @@
 // The dialog that asks a poll. It sends the poll itself, not through the outbox: what is refused can be corrected here.
 
-import { h } from '../../dom.js';
+import { h, isComposing } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
 import { openDialog } from '../shared/dialog.js';
@@ -80,7 +80,7 @@ function answerFields() {
 
   /** Enter leads to the next answer, and from the last one to the button: a poll cannot be edited. */
   function onkeydown(key) {
-    if (key.key !== 'Enter' || key.isComposing || key.keyCode === 229) return;
+    if (key.key !== 'Enter' || isComposing(key)) return;
     key.preventDefault();
     (inputs[inputs.indexOf(key.target) + 1] ?? key.target.form.querySelector('[type=submit]')).focus();
   }

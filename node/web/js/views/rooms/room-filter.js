@@ -2,7 +2,7 @@
 // unread ones, and the options of the list.
 
 import { roomListChoices } from '../../browser-storage.js';
-import { h, iconButton, plainButton, searchInput } from '../../dom.js';
+import { h, iconButton, isComposing, plainButton, searchInput } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { unreadForUser } from '../../state/rooms.js';
 import { openMenu } from '../shared/menu.js';
@@ -45,7 +45,7 @@ export function roomFilter(app, list, changed) {
 
   function onkeydown(key) {
     const first = list.querySelector('a');
-    if (key.isComposing) return;
+    if (isComposing(key)) return;
     if (key.key === 'Escape' && input.value !== '') clear();
     else if (key.key === 'ArrowDown' && first) first.focus();
     else if (key.key === 'Enter' && text() !== '' && first) {

@@ -1,6 +1,6 @@
 // A room: header, timeline and composer, with the member panel or a thread beside them.
 
-import { h, icon, iconButton, plainButton } from '../../dom.js';
+import { h, icon, iconButton, isComposing, plainButton } from '../../dom.js';
 import { host } from '../../host.js';
 import { t } from '../../i18n/index.js';
 import { inviterOf } from '../../state/contacts.js';
@@ -99,7 +99,7 @@ export function roomView(app, id) {
 
   el.addEventListener('keydown', (key) => {
     // On narrow screens the member panel covers the room, and Escape closes it.
-    if (key.key === 'Escape' && !THREE_COLUMNS.matches && showsPeople()) togglePeople();
+    if (key.key === 'Escape' && !isComposing(key) && !THREE_COLUMNS.matches && showsPeople()) togglePeople();
   });
 
   el.addEventListener('leave-messages', () => composer.focus());

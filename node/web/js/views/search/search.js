@@ -1,6 +1,6 @@
 // The search in messages: one field, its filters, and the results, newest first. A click on one shows it in its room.
 
-import { h, searchInput } from '../../dom.js';
+import { h, isComposing, searchInput } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { render, v } from '../../vdom.js';
 import { actionButton } from '../shared/form.js';
@@ -53,8 +53,8 @@ function searchView(app, leave) {
    * The search goes on while a Hangul syllable is unfinished, because the last one of a word stays so until the next key.
    * A single letter at the end is not yet a syllable: it would find `ㅋㅋ` and the like, and not what is meant.
    */
-  function typed({ isComposing }) {
-    const text = isComposing ? input.value.replace(/[\u3131-\u318E]$/u, '') : input.value;
+  function typed(event) {
+    const text = event.isComposing ? input.value.replace(/[\u3131-\u318E]$/u, '') : input.value;
     if (text !== app.store.state.search.text) app.searcher.change({ text });
   }
 
@@ -64,7 +64,7 @@ function searchView(app, leave) {
   }
 
   function pressed(key) {
-    if (key.isComposing || key.keyCode === 229) return;
+    if (isComposing(key)) return;
     if (key.key === 'Enter') app.searcher.change({ text: input.value }, { now: true });
     if (key.key !== 'ArrowDown' || list.firstElementChild === null) return;
     key.preventDefault();

@@ -2,7 +2,7 @@
 // at the bottom of a small screen.
 
 import { emojiMemory } from '../../browser-storage.js';
-import { h, searchInput } from '../../dom.js';
+import { h, isComposing, searchInput } from '../../dom.js';
 import { GROUPS, loadEmoji, TONES, withTone } from '../../emoji.js';
 import { currentLanguage, t } from '../../i18n/index.js';
 import { closesBeside, openModal } from './dialog.js';
@@ -141,7 +141,7 @@ export function openEmojiPicker(anchor, pick) {
 
   function inSearch(key) {
     const first = groups.querySelector('[data-emoji]');
-    if (key.isComposing || first === null) return;
+    if (isComposing(key) || first === null) return;
     if (key.key === 'ArrowDown') first.focus();
     else if (key.key === 'Enter' && search.value.trim() !== '') choose(first);
     else return;

@@ -1,7 +1,7 @@
 // The panel: a list beside the room that stays open while the user goes to what it lists. There is one at a time. On a
 // phone it is a whole view and a step in the browser's history: it gives way to a result, and Back leads to it again.
 
-import { h, iconButton } from '../../dom.js';
+import { h, iconButton, isComposing } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { hasOpenDialog, returnFocus } from './dialog.js';
 import { PHONE } from './screen.js';
@@ -78,7 +78,7 @@ export function hostPanels(el, { router, build, changed }) {
 const buttons = () => [...open.el.querySelectorAll('button')];
 
 function pressed(key) {
-  if (key.key !== 'Escape' || key.isComposing) return;
+  if (key.key !== 'Escape' || isComposing(key)) return;
   // A search field would lose its words.
   key.preventDefault();
   closePanel();

@@ -36,6 +36,8 @@ export function suggestions(input, { label, row, pick }) {
   let shownFor = null;
   /** The key that is held down and has had its effect. A key that ends a composition may be reported twice. */
   let held = null;
+  /** The item that a key has chosen during a composition. @type {unknown} */
+  let due = null;
 
   for (const [name, value] of Object.entries({
     autocomplete: 'off',
@@ -47,12 +49,14 @@ export function suggestions(input, { label, row, pick }) {
     held = null;
   };
   input.addEventListener('keyup', release);
+  input.addEventListener('keyup', chooseDue);
   input.addEventListener('blur', release);
   input.addEventListener('compositionstart', () => {
     composing = true;
   });
   input.addEventListener('compositionend', () => {
     composing = false;
+    chooseDue();
   });
 
   /**
@@ -78,7 +82,7 @@ export function suggestions(input, { label, row, pick }) {
 
   function option(item, index) {
     const ref = (el) => el?.replaceChildren(...[row(item)].flat().filter(Boolean));
-    return v('li', { key: keyOf(item), id: `${id}-${index}`, role: 'option', ref, onclick: () => choose(index) });
+    return v('li', { key: keyOf(item), id: `${id}-${index}`, role: 'option', ref, onclick: () => choose(item) });
   }
 
   function mark() {
@@ -90,8 +94,19 @@ export function suggestions(input, { label, row, pick }) {
     list.children[active].scrollIntoView({ block: 'nearest' });
   }
 
-  function choose(at) {
-    const item = items[at];
+  /** The input method has had the key already, and is about to write its syllable: behind the item, if that came first. */
+  function chooseByKey(item) {
+    due = item;
+    if (!composing) chooseDue();
+  }
+
+  function chooseDue() {
+    const item = due;
+    due = null;
+    if (item !== null) choose(item);
+  }
+
+  function choose(item) {
     show([]);
     if (composing) {
       // The keyboard would write the unfinished syllable again, behind what is inserted.
@@ -114,8 +129,8 @@ export function suggestions(input, { label, row, pick }) {
     if (key in STEPS) {
       active = (Math.max(active, key === 'ArrowUp' ? 0 : -1) + STEPS[key] + items.length) % items.length;
       mark();
-    } else if (active >= 0 && (key === 'Enter' || key === 'Tab')) choose(active);
-    else if (!isCombobox && key === 'Tab') choose(0);
+    } else if (active >= 0 && (key === 'Enter' || key === 'Tab')) chooseByKey(items[active]);
+    else if (!isCombobox && key === 'Tab') chooseByKey(items[0]);
     else if (active >= 0 && key === 'Escape') {
       event.stopPropagation();
       show([]);
