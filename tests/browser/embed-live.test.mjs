@@ -145,6 +145,15 @@ test('a viewer sees nothing of a person whom they have blocked', async () => {
   await haru.row('안녕하세요').waitFor();
 });
 
+test('a message without a connection stays in its field', async () => {
+  const startAgain = await node.kill();
+  await haru.sees('Connecting…');
+  await haru.say('Is anybody there?');
+  await haru.sees('There was no connection.').finally(startAgain);
+  for (const each of [haru, guest]) await each.sees(/\d watching/);
+  assert.equal(await haru.chat.locator('input[name=text]').inputValue(), 'Is anybody there?');
+});
+
 test('slow mode, a frozen room and a ban are shown', async () => {
   const [slow, freeze, ban] = ORDER.split('\n');
   await run(slow);

@@ -158,6 +158,31 @@ test('a visitor becomes a guest with her first message, and it is her own after 
   assert.doesNotMatch(await sora.chat.locator('body').textContent(), /Jeju/);
 });
 
+test('a first message whose room does not come can be changed and sent again', async (t) => {
+  const sora = await arrival(t, '/ask');
+  await sora.page.clock.install();
+  await sora.part('button').click();
+  const hanging = Promise.withResolvers();
+  served['/chat-begin'] = async (request, response) => {
+    const room = await manual.begin(session, await json(request));
+    hanging.resolve(() => response.end(room));
+  };
+  await sora.ask(QUESTION);
+  const respondLate = await hanging.promise;
+  await sora.page.clock.fastForward(15_000);
+  await sora.chat.getByText('Your message wasn’t sent.').waitFor();
+  await Promise.all([sora.page.waitForEvent('requestfinished'), respondLate()]);
+  served['/chat-begin'] = beginRoute;
+  await sora.ask('Do you ship to Busan?');
+  await sora.row('Busan').waitFor();
+  const { room } = (await sora.heard('room')).at(-1);
+  assert.deepEqual(
+    (await messagesIn(room)).map(({ text }) => text),
+    ['Do you ship to Busan?'],
+  );
+  assert.deepEqual(await sora.errors(), ['not_begun']);
+});
+
 test('a customer with an account gets the rooms that she began as a guest, and can begin another', async (t) => {
   const order = await roomOf('minji', 'Order 7');
   const minji = await arrival(t, '/ask');

@@ -32,6 +32,7 @@ const TEXTS = {
 };
 /** These attributes need another frame when they change. */
 const RESTARTING = ['server', 'button', 'live', 'code'];
+const BEGIN_MS = 15_000;
 const COLORS = {
   accent: '#286f5e',
   onAccent: '#fff',
@@ -308,7 +309,9 @@ const elementClass = (server: string): CustomElementConstructor =>
     /** A new frame sends the message, since a visitor has a token only now. The element may be gone by then. */
     async #makeRoom(message: NonNullable<FromFrame['begin']>) {
       try {
-        const room = await textOf(this.#begin?.(message.first));
+        // A room that comes later is not used: by then the user has been told, and may have changed the text.
+        const late = new Promise<never>((_, reject) => setTimeout(reject, BEGIN_MS, 'timeout'));
+        const room = await Promise.race([textOf(this.#begin?.(message.first)), late]);
         if (!room || !this.#token) throw new Error('no room or no user');
         unsent.begun(this.#holder, { ...message, room, waits: true });
         this.#restart();

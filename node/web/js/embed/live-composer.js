@@ -28,8 +28,9 @@ function whyReadOnly(room) {
 /**
  * @param {WatchedRoom} watch
  * @param {() => void} drawSoon
+ * @param {() => boolean} isOnline
  */
-export function liveComposer(watch, drawSoon) {
+export function liveComposer(watch, drawSoon, isOnline) {
   const input = h('input', { name: 'text', maxlength: CHARS_MAX, autocomplete: 'off', enterkeyhint: 'send' });
   const rename = iconButton('person', '', () => askName(true), { data: { do: 'nickname' } });
   const send = iconButton('send', '', null, { type: 'submit', class: 'icon-button send', data: { do: 'send' } });
@@ -45,6 +46,8 @@ export function liveComposer(watch, drawSoon) {
   let isNaming = false;
   /** The name of the last error. */
   let problem = '';
+  /** The messages without a response. */
+  let unanswered = 0;
   let sentAt_ms = 0;
   let timer = 0;
 
@@ -64,7 +67,10 @@ export function liveComposer(watch, drawSoon) {
   async function sendText() {
     const text = input.value.trim();
     if (text === '' || wait_s() > 0) return;
+    // It would wait where the user can neither see it nor take it back.
+    if (!isOnline()) throw Object.assign(new Error('no connection'), { name: 'offline' });
     const before_ms = sentAt_ms;
+    unanswered += 1;
     input.value = '';
     sentAt_ms = Date.now();
     try {
@@ -73,6 +79,8 @@ export function liveComposer(watch, drawSoon) {
       sentAt_ms = before_ms;
       input.value = `${text} ${input.value}`.trim();
       throw error;
+    } finally {
+      unanswered -= 1;
     }
   }
 
@@ -114,6 +122,7 @@ export function liveComposer(watch, drawSoon) {
     setText(save, words.save);
     if (reason) setText(note, words[reason]);
     else if (problem) setText(note, wordFor(words, problem) ?? words.failed);
+    else if (unanswered > 0 && !isOnline()) setText(note, words.waits);
     else setText(note, room?.frozen ? words.frozen : '');
     const left_s = wait_s();
     send.disabled = left_s > 0;

@@ -37,6 +37,8 @@ const WORDS = {
     too_large: 'The message is too long, or the chat is full.',
     content_refused: 'That is not allowed here.',
     already_exists: 'Somebody else has this nickname.',
+    offline: 'There was no connection. Please send it again.',
+    waits: 'Your message is sent when the connection is back.',
     failed: 'That didn’t work. Please try again.',
   },
   ko: {
@@ -74,6 +76,8 @@ const WORDS = {
     too_large: '메시지가 너무 길거나 채팅방이 가득 찼어요.',
     content_refused: '여기서는 쓸 수 없는 내용이에요.',
     already_exists: '다른 사람이 쓰는 닉네임이에요.',
+    offline: '연결이 끊겨 보내지 못했어요. 다시 보내 주세요.',
+    waits: '연결되면 메시지를 보낼게요.',
     failed: '문제가 생겼어요. 다시 시도해 주세요.',
   },
 };

@@ -79,7 +79,7 @@ function show(link, client, watch) {
   const messages = liveMessages();
   const isShown = liveBlocks(client, drawSoon);
   const signals = signalsView((kind) => watch.signal(kind));
-  const composer = liveComposer(watch, drawSoon);
+  const composer = liveComposer(watch, drawSoon, () => client.state.state === 'online');
   const foot = h('footer', {}, signals.el, composer.el);
   document.body.append(h('main', { id: 'app', class: 'live' }, h('header', {}, title, watchers), messages.el, foot));
   /** @type {'ended' | 'noAccess' | 'banned' | null} */
