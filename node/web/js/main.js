@@ -13,6 +13,7 @@ import { loadOrUpgrade, onDemand } from './on-demand.js';
 import { createPageWorker } from './page-worker.js';
 import { createRouter } from './routing/router.js';
 import { claims, eraseUnclaimed, sessionConfirmed, sessionEnded, sessionWiped } from './session-end.js';
+import { isEditOver } from './state/drafts.js';
 import { unreadTotal } from './state/rooms.js';
 import { createStore } from './store.js';
 import { createActivity } from './sync/activity.js';
@@ -22,7 +23,7 @@ import { createDevice } from './sync/device.js';
 import { createFocus } from './sync/focus.js';
 import { createNotifications } from './sync/notifications.js';
 import { createOwnProfile } from './sync/own-profile.js';
-import { keepSecretVotes } from './sync/polls.js';
+import { keepSecretVotes, withMergedVotes } from './sync/polls.js';
 import { createSecret } from './sync/secret.js';
 import { createSecretDevice } from './sync/secret-device.js';
 import { keepSections } from './sync/sections.js';
@@ -70,10 +71,11 @@ const receivePush = secret.pushesTo((name, body) => {
 });
 const device = createDevice(store, client, secret);
 const call = secret.around(createCall(client));
+const isTakenBack = (operation, { cid }) => operation === 'edit' && isEditOver(store.state, cid);
 const userCall = secret.around(
   withWaiting(
     store,
-    withFreshProof(device.around(createUserCall(client)), () => ownToken),
+    withFreshProof(device.around(withMergedVotes(store, createUserCall(client, isTakenBack))), () => ownToken),
     {
       onWait: () => toast(t('action.waits')),
       onError: (error) => toast(errorText(error)),

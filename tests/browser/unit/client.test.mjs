@@ -117,3 +117,23 @@ test('a refused read of the user is repeated, but not for ever', async (t) => {
   await Promise.all([assert.rejects(call('open_rooms'), { name: 'overloaded' }), refuse(t, last(), 4)]);
   assert.equal(last().sent.filter((sent) => 'open_rooms' in sent).length, 4);
 });
+
+test('an edit that waits out an overload can be taken back, and then holds up no other', async (t) => {
+  const { client, last } = await online(t);
+  let takenBack = '';
+  const call = createUserCall(client, (_, { cid }) => cid === takenBack);
+  const edit = (cid) => call('edit', { room: 'r', seq: 1, text: cid, cid });
+  const refused = assert.rejects(edit('old'), { name: 'discarded' });
+  await turns();
+  last().say({ id: last().sent.at(-1).id, error: { name: 'overloaded', temporary: true, retry_after_ms: 500 } });
+  await turns();
+  takenBack = 'old';
+  edit('new').catch(() => {});
+  t.mock.timers.tick(500);
+  await turns();
+  assert.deepEqual(
+    last().sent.flatMap((frame) => frame.edit?.cid ?? []),
+    ['old', 'new'],
+  );
+  await refused;
+});

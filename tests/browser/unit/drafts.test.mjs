@@ -37,7 +37,7 @@ test('a closed thread keeps its draft, a room that was left does not', () => {
   assert.deepEqual(
     [here(state, 'R/5'), here(state)],
     [
-      ['in the thread', null],
+      ['in the thread', { mode: 'reply', seq: 6 }],
       ['in the room', null],
     ],
   );

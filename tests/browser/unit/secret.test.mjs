@@ -55,7 +55,7 @@ test('words for a secret room go to the device or nowhere, also once the server 
   assert.equal(store.state.rooms.get('s').secret, true);
   await secret.outgoing.send('s', { cid: 'a', text: 'hi', keep_unread: true });
   await secret.outgoing.upload('s', 'bytes', { name: 'a.png', upload: 'earlier' });
-  await call('edit', { room: 's', seq: 2, text: 'ho' });
+  await call('edit', { room: 's', seq: 2, text: 'ho', cid: 'e' });
   await call('react', { room: 's', seq: 2, emoji: '👍', on: true });
   for (const [operation, request] of [
     ...['send', 'forward', 'search', 'web_preview', 'commands'].map((name) => [name, { room: 's' }]),
@@ -67,7 +67,7 @@ test('words for a secret room go to the device or nowhere, also once the server 
   assert.deepEqual(asked, [
     ['send', 's', { cid: 'a', text: 'hi' }],
     ['upload', 's', 'bytes', { name: 'a.png' }],
-    ['edit', 's', 2, 'ho'],
+    ['edit', 's', 2, 'ho', 'e'],
     ['react', 's', 2, '👍', true],
   ]);
   await secret.outgoing.send('p', { cid: 'b', text: 'hi' });

@@ -72,14 +72,14 @@ test('the window of a thread is bounded at both ends', () => {
   assert.equal(reduce(up, heard(reply(999))).thread.events.length, WINDOW);
 });
 
-test('leaving a room closes its thread and cancels replies in it', () => {
+test('leaving a room closes its thread, and an edit in a closed thread stays', () => {
   const aimed = play(
     page('newest', replies(1, 2)),
     { type: 'edit_started', room: 'R', seq: 101, key: 'R/10' },
     { type: 'reply_started', room: 'R', seq: 10 },
   );
   assert.deepEqual([...aimed.drafts.keys()], ['R/10', 'R']);
-  assert.deepEqual([...reduce(aimed, { type: 'thread_closed' }).drafts.keys()], ['R']);
+  assert.deepEqual([...reduce(aimed, { type: 'thread_closed' }).drafts.keys()], ['R/10', 'R']);
   assert.equal(reduce(aimed, { type: 'room_opened', room: 'S' }).thread, null);
   assert.equal(reduce(aimed, { type: 'room_removed', room: 'R' }).drafts.size, 0);
   assert.deepEqual(

@@ -1,7 +1,7 @@
 // Drafts: the unsent text and files of each room and each thread, and the message it replies to or edits. An edit has a
 // text of its own, so that the draft comes back after it. The map goes from a key (`draftKey`) to `{ room, text, files,
-// reply, edit, chosen }`: `reply` is a seq, `edit` is `{ seq, text }`, and both may be null. `chosen` are the people whom
-// the text mentions by name (state/mentions.js). The order of the map is the order of change.
+// reply, edit, chosen }`: `reply` is a seq, `edit` is `{ seq, text, sent }`, and both may be null. `chosen` are the people
+// whom the text mentions by name (state/mentions.js). The order of the map is the order of change.
 
 import { toEdit } from './mentions.js';
 import { messageAt } from './thread.js';
@@ -38,6 +38,24 @@ export const draftFiles = (state, key) => state.drafts.get(key)?.files ?? EMPTY_
 /** The people whom the user picked for mentions: `{ name: user }`. */
 export const draftChosen = (state, key) => state.drafts.get(key)?.chosen ?? EMPTY_DRAFT.chosen;
 
+/**
+ * An edit that was sent and has no response yet: `{ request, written }`, or undefined. It is sent for only as long as it
+ * is here, so whatever ends the edit takes it back.
+ */
+export const sentEdit = (state, key) => state.drafts.get(key)?.edit?.sent;
+
+/** Whether the edit with this cid has been taken back, or has had its response. */
+export const isEditOver = (state, cid) =>
+  [...state.drafts.values()].every(({ edit }) => edit?.sent?.request.cid !== cid);
+
+/** Whether a draft has an edit that its message does not show yet. */
+export function hasUnsavedEdit(state, key) {
+  const { room, edit } = state.drafts.get(key) ?? EMPTY_DRAFT;
+  return edit !== null && edit.text !== editable(state, room, edit.seq).text;
+}
+
+const editable = (state, room, seq) => toEdit(messageAt(state, room, seq) ?? { text: '' }, state.names);
+
 const isEmpty = ({ text, files, reply, edit }) => text === '' && files.length === 0 && reply === null && edit === null;
 
 function change(state, key, fields) {
@@ -69,12 +87,6 @@ const changeAll = (state, fields) =>
     return other === null ? next : change(next, key, other);
   }, state);
 
-/** Closing a thread ends its replies and edits, but keeps the draft's text. */
-const withoutThreadTargets = (state) =>
-  changeAll(state, (key, { room, reply, edit }) =>
-    key !== room && (reply !== null || edit !== null) ? { reply: null, edit: null } : null,
-  );
-
 export const drafts = {
   unsent_restored: (state, { drafts: saved }) => ({ ...state, drafts: new Map(saved) }),
 
@@ -90,8 +102,23 @@ export const drafts = {
 
   reply_started: (state, { room, seq, key = room }) => change(state, key, { room, reply: seq, edit: null }),
   edit_started(state, { room, seq, key = room }) {
-    const { text, chosen } = toEdit(messageAt(state, room, seq) ?? { text: '' }, state.names);
+    const { text, chosen } = editable(state, room, seq);
     return change(state, key, { room, edit: { seq, text }, chosen: { ...draftChosen(state, key), ...chosen } });
+  },
+
+  /** Without `sent` the edit no longer waits for a response. */
+  edit_sent: (state, { key, sent }) => change(state, key, { edit: { ...state.drafts.get(key).edit, sent } }),
+
+  /** The words of a message come back, behind those that the draft has. */
+  words_returned(state, { room, key, message }) {
+    const draft = state.drafts.get(key) ?? EMPTY_DRAFT;
+    const { text, chosen } = toEdit(message, state.names);
+    return change(state, key, {
+      room,
+      text: [draft.text, text].filter(Boolean).join('\n'),
+      reply: draft.reply ?? message.reply ?? null,
+      chosen: { ...draft.chosen, ...chosen },
+    });
   },
 
   mention_chosen: (state, { room, key, name, user }) =>
@@ -105,8 +132,6 @@ export const drafts = {
   draft_sent: (state, { key }) => change(state, key, EMPTY_DRAFT),
 
   room_removed: (state, { room }) => changeAll(state, (_, entry) => (entry.room === room ? EMPTY_DRAFT : null)),
-  thread_closed: withoutThreadTargets,
-  thread_opened: withoutThreadTargets,
 
   /** A deleted message can be neither replied to nor edited. */
   event_heard(state, { event }) {

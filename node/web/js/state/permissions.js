@@ -98,7 +98,12 @@ export function messageRights(room, message, me, may_not) {
     thread:
       !room.secret &&
       (message.thread !== undefined || message.replies !== undefined || (talk && room.features?.threads !== false)),
-    edit: talk && mayChange('edit_messages') && kind === 'text' && !message.forward && !isWriting(message),
+    edit:
+      talk &&
+      mayChange('edit_messages') &&
+      ['text', 'image', 'voice', 'file'].includes(kind) &&
+      !message.forward &&
+      !isWriting(message),
     forward:
       isMember &&
       !room.secret &&

@@ -16,7 +16,7 @@ export function messageAt(state, room, seq) {
   return [state.thread.root, ...state.thread.events].find((event) => event?.seq === seq);
 }
 
-/** The newest message that the user may edit, of the thread with this root or, if it is null, of the room. */
+/** The newest text that the user may edit, of the thread with this root or, if it is null, of the room. */
 export function lastEditable(state, id, root) {
   const room = state.rooms.get(id);
   const events =
@@ -24,6 +24,6 @@ export function lastEditable(state, id, root) {
       ? (state.timelines.get(id)?.events ?? []).filter((event) => event.thread === undefined)
       : (state.thread?.events ?? []);
   const isEditable = (event) =>
-    event.kind === 'message' && messageRights(room, event, state.me?.user, state.me?.may_not).edit;
+    event.kind === 'message' && event.text !== '' && messageRights(room, event, state.me?.user, state.me?.may_not).edit;
   return room && events.findLast(isEditable);
 }

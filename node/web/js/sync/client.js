@@ -80,8 +80,9 @@ export const createCall =
  * The same for what the user asks for, which nothing would ask again. A read waits for the connection, and is repeated
  * after a break. A change waits only for a connection that is being made: the user must learn at once that it failed.
  * What has a `cid`, such as a forward or an edit, waits out an overload as a message does, and keeps its order.
+ * `isTakenBack(operation, fields)` ends that wait.
  */
-export function createUserCall(client) {
+export function createUserCall(client, isTakenBack = (_operation, _fields) => false) {
   const call = createCall(client);
   // After `closed` the next try fails at once, before another user can be connected.
   const wait = (ms) => nextState(client, ['closed'], Date.now() + ms);
@@ -92,7 +93,11 @@ export function createUserCall(client) {
     if (!READS.includes(operation)) {
       if (client.state.state === 'connecting') await nextState(client, ['online', 'waiting', 'closed'], untilMs);
       if (!fields?.cid) return attempt();
-      lastWritten = lastWritten.catch(() => {}).then(() => despiteOverload(attempt, Infinity, wait));
+      const unlessTakenBack = async () => {
+        if (isTakenBack(operation, fields)) throw new MadangError({ name: 'discarded', message: 'it was taken back' });
+        return attempt();
+      };
+      lastWritten = lastWritten.catch(() => {}).then(() => despiteOverload(unlessTakenBack, Infinity, wait));
       return lastWritten;
     }
     for (;;) {

@@ -4,6 +4,7 @@
 
 import { secretRoomIds } from '../browser-storage.js';
 import { MadangError } from '../sdk.js';
+import { isEditOver, sentEdit } from '../state/drafts.js';
 import { typeOf } from '../state/files.js';
 import { isSecretRoom, sealed, withFile } from '../state/secret.js';
 import { createLinkRooms } from './link-rooms.js';
@@ -13,7 +14,7 @@ import { shownMeanwhile } from './waiting.js';
 
 /** @import { BaseClient, Event, OperationName, Room } from '../sdk.js' */
 /** @import { SecretFile, SecretRooms } from '../sdk-secret.js' */
-/** @import { Call, OutboxEntry, RequestOf, Store } from '../types.js' */
+/** @import { Call, OutboxEntry, RequestOf, State, Store } from '../types.js' */
 /** @typedef {{ room?: string, from_room?: string, secret?: boolean, search?: string }} Request */
 /** @typedef {(operation: OperationName, request?: Request) => Promise<unknown>} LooseCall */
 
@@ -109,7 +110,7 @@ export function createSecret(store, client, device) {
   /** What the device does in the server's place. */
   const OWN = {
     /** @type {(rooms: SecretRooms, request: RequestOf<'edit'>) => Promise<unknown>} */
-    edit: (rooms, { room, seq, text }) => rooms.edit(room, seq, text ?? ''),
+    edit: (rooms, { room, seq, text, cid }) => rooms.edit(room, seq, text ?? '', cid),
     /** @type {(rooms: SecretRooms, request: RequestOf<'react'>) => Promise<unknown>} */
     react: (rooms, { room, seq, emoji, on }) =>
       shownMeanwhile(store, 'react', { room, seq, emoji, on }, rooms.react(room, seq, emoji, on)),
@@ -152,6 +153,8 @@ export function createSecret(store, client, device) {
         // Unlike a message, these would wait unseen, and could not be taken back.
         if ((operation === 'edit' || operation === 'react') && store.state.secrets.get(room ?? '')?.isHeld)
           throw new MadangError({ name: 'not_accepted', message: 'a change of devices is not accepted' });
+        if (operation === 'edit' && store.state.connection.state === 'waiting')
+          throw new MadangError({ name: 'offline', message: 'there is no connection', temporary: true });
         if (Object.hasOwn(OWN, operation))
           return OWN[/** @type {keyof typeof OWN} */ (operation)](await openFor(room), /** @type {never} */ (request));
       }
@@ -219,12 +222,22 @@ export function createSecret(store, client, device) {
   /** @type {(room: string, cid: string) => Promise<void>} */
   const discard = async (room, cid) => (await openFor(room)).discard(room, cid);
 
-  let { rooms: known } = store.state;
+  /** The device would still send an edit that the user has cancelled. @type {(before: State, state: State) => void} */
+  function discardEdits(before, state) {
+    if (before.drafts === state.drafts || before.session !== state.session) return;
+    for (const [key, { room }] of before.drafts) {
+      const cid = sentEdit(before, key)?.request.cid;
+      if (cid && isSecret(room) && isEditOver(state, cid)) discard(room, cid).catch(() => {});
+    }
+  }
+
+  let known = store.state;
   store.subscribe((state, { type, room, rooms, cid }) => {
     const before = known;
-    known = state.rooms;
+    known = state;
+    discardEdits(before, state);
     const loaded = /** @type {Room[]} */ (type === 'room_loaded' ? [room] : type === 'rooms_loaded' ? rooms : []);
-    for (const each of loaded) if (each.secret || isSecret(each.room)) roomLoaded(each, before.get(each.room));
+    for (const each of loaded) if (each.secret || isSecret(each.room)) roomLoaded(each, before.rooms.get(each.room));
     // The device has an outbox of its own, in which a message stays after a temporary failure.
     if (type === 'send_discarded' && isSecret(String(room))) discard(String(room), String(cid)).catch(() => {});
     const isOpened = type === 'room_opened' || type === 'connection_changed' || type === 'secrets_wanted';

@@ -7,7 +7,7 @@ import { MadangError } from '../sdk.js';
 
 /** @import { OperationName } from '../sdk.js' */
 /** @import { Call, Store } from '../types.js' */
-/** @typedef {{ room: string, seq: number, emoji?: string, on?: boolean | undefined, thread?: number, scope?: string }} Request */
+/** @typedef {{ room: string, seq: number, emoji?: string, answer?: number, on?: boolean | undefined, thread?: number, scope?: string }} Request */
 /** @typedef {{ resolve(response: unknown): void, reject(error: unknown): void }} Caller */
 /** @typedef {{ operation: OperationName, request: Request, callers: Caller[], isOnItsWay: boolean }} Entry */
 /** @typedef {(operation: OperationName, request?: Request) => Promise<unknown>} LooseCall */
@@ -22,7 +22,7 @@ const UNDECIDED = new Set(['offline', 'timeout', 'rate_limited', 'overloaded']);
 
 /** What each operation sets in its room. @type {Partial<Record<OperationName, (request: Request) => string>>} */
 const SUBJECTS = {
-  vote: ({ seq }) => `vote ${seq}`,
+  vote: ({ seq, answer }) => `vote ${seq} ${answer}`,
   react: ({ seq, emoji }) => `reaction ${seq} ${emoji}`,
   save_message: ({ seq }) => `saved ${seq}`,
   unsave_message: ({ seq }) => `saved ${seq}`,

@@ -15,6 +15,10 @@ const listOf = (max: number, isItem: (item: unknown) => boolean) => (value: unkn
 const TEXT: Rule = [isText, 'a string'];
 const COUNT: Rule = [isCount, 'a whole number from 0 on'];
 const FLAG: Rule = [(value) => typeof value === 'boolean', 'true or false'];
+const CID: Rule = [
+  (value) => isText(value) && /^[!-~]{1,64}$/.test(value),
+  '1 to 64 printable ASCII characters without spaces',
+];
 const FILE: Rules = {
   file: TEXT,
   key: TEXT,
@@ -31,7 +35,7 @@ const FILE: Rules = {
 };
 const MESSAGE: Rules = {
   text: TEXT,
-  cid: [(value) => isText(value) && /^[!-~]{1,64}$/.test(value), '1 to 64 printable ASCII characters without spaces'],
+  cid: CID,
   reply: COUNT,
   mentions: { users: [listOf(MENTIONS_MAX, isUser), `up to ${MENTIONS_MAX} user ids`], room: FLAG },
   file: FILE,
@@ -67,10 +71,11 @@ export function messageOf(message: string | SecretSendable): Payload {
   return { ...fields, type: 'message', cid: fields.cid ?? newId(), text: fields.text ?? '' };
 }
 
-export function editOf(target: number, text: string): Payload {
+export function editOf(target: number, text: string, cid = newId()): Payload {
   check('seq', target, COUNT);
   check('text', text, TEXT);
-  return { type: 'edit', cid: newId(), target, text };
+  check('cid', cid, CID);
+  return { type: 'edit', cid, target, text };
 }
 
 export function reactionOf(target: number, emoji: string, on: boolean): Payload {

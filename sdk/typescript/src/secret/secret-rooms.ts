@@ -113,9 +113,9 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return this.#send(room, messageOf(message));
   }
 
-  /** Replaces the text of an own message. */
-  async edit(room: string, seq: number, text: string): Promise<Sent> {
-    return this.#send(room, editOf(seq, text));
+  /** Replaces the text of an own message. With a `cid` it can be repeated, and given up by `discard`. */
+  async edit(room: string, seq: number, text: string, cid?: string): Promise<Sent> {
+    return this.#send(room, editOf(seq, text, cid));
   }
 
   async react(room: string, seq: number, emoji: string, on = true): Promise<Sent> {

@@ -2,7 +2,7 @@
 
 import { h, icon, iconButton } from '../../dom.js';
 import { host } from '../../host.js';
-import { sizeText, t } from '../../i18n/index.js';
+import { lengthText, sizeText, t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
 import { draftFiles } from '../../state/drafts.js';
 import { refusalOf, typeOf } from '../../state/files.js';
@@ -71,8 +71,8 @@ export function attachmentsView(app, id, key) {
     use(described);
   }
 
-  const addToDraft = (files) =>
-    add(files, (described) => app.store.dispatch({ type: 'files_chosen', room: id, key, files: described }));
+  const addToDraft = (files, more) =>
+    add(files, (described) => app.store.dispatch({ type: 'files_chosen', room: id, key, files: described }), more);
 
   function update(state, editing) {
     const files = editing ? NONE : draftFiles(state, key);
@@ -107,8 +107,13 @@ export function attachmentsView(app, id, key) {
   return { el, button, add, addToDraft, update };
 }
 
-const previewName = (file) =>
-  h('span', { class: 'attachment-name' }, icon('file'), h('bdi', {}, file.name), fileNote(file));
+function previewName(file) {
+  const parts =
+    typeOf(file) === 'voice'
+      ? [icon('mic'), h('bdi', {}, t('content.voice')), h('small', {}, lengthText(file.duration_ms / 1_000))]
+      : [icon('file'), h('bdi', {}, file.name), fileNote(file)];
+  return h('span', { class: 'attachment-name' }, parts);
+}
 
 /** What the page knows of a file before it is sent. Its `id` becomes the cid of its message. */
 async function describe(file, more) {

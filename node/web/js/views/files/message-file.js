@@ -7,6 +7,7 @@ import { isPicture, isVideo } from '../../state/files.js';
 import { messageAt } from '../../state/thread.js';
 import { isFolded } from '../../state/without-blocked.js';
 import { Hosted, v, vIconButton } from '../../vdom.js';
+import { returnWords } from '../messages/take-back.js';
 import { fileCard } from './file-card.js';
 import { fileKey, pictureView, videoView } from './picture.js';
 import { openViewer } from './viewer.js';
@@ -37,9 +38,14 @@ export function opener(app, { room, seq }, act = null) {
 }
 
 /** Below a message whose file is on its way: how far it is, and a button to cancel. */
-export function drawnUpload(app, room, { status, event: { cid, content } }) {
+export function drawnUpload(app, room, { status, event }) {
+  const { cid, content } = event;
   if (status !== 'waiting' || !content?.uploading) return null;
   const name = content.name ?? '';
+  const cancel = () => {
+    app.uploader.cancel(room, cid);
+    if (event.text) returnWords(app, event);
+  };
   return v(
     'span',
     { class: 'upload' },
@@ -48,8 +54,6 @@ export function drawnUpload(app, room, { status, event: { cid, content } }) {
       value: app.store.state.uploads.get(cid) ?? 0,
       'aria-label': t('files.uploading', { name }),
     }),
-    vIconButton('close', t('files.cancel', { name }), () => app.uploader.cancel(room, cid), {
-      'data-do': 'cancel-upload',
-    }),
+    vIconButton('close', t('files.cancel', { name }), cancel, { 'data-do': 'cancel-upload' }),
   );
 }

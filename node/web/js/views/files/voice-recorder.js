@@ -18,13 +18,13 @@ const BARS = 40;
 
 /**
  * Returns the `button` that starts and the `bar` that replaces the composer meanwhile. `send(file)` gets the recording,
- * `changed(on)` hears when the bar comes and goes.
+ * and `keep(file)` one that the user has neither sent nor discarded. `changed(on)` hears when the bar comes and goes.
  */
-export function voiceRecorder({ send, changed }) {
+export function voiceRecorder({ send, keep, changed }) {
   const clock = h('span', { class: 'recorder-time', role: 'timer' }, lengthText(0));
   const levels = h('span', { class: 'recorder-levels', 'aria-hidden': 'true' });
   const hint = h('span', { class: 'recorder-hint' });
-  const finishButton = iconButton('send', t('voice.send'), () => finish(), {
+  const finishButton = iconButton('send', t('voice.send'), () => finish(send), {
     class: 'icon-button send',
     data: { do: 'send-voice' },
   });
@@ -68,7 +68,7 @@ export function voiceRecorder({ send, changed }) {
       const away = isAway(up);
       letGo();
       if (wasHeld && away) cancel();
-      else if (wasHeld) void finish();
+      else if (wasHeld) void finish(send);
     },
     pointercancel: () => letGo(),
   };
@@ -98,15 +98,19 @@ export function voiceRecorder({ send, changed }) {
     tick();
     ticking = setInterval(tick, 250);
     hint.textContent = press === null ? '' : t('voice.letGo');
+    addEventListener('beforeunload', askFirst);
     bar.hidden = false;
     changed(true);
     finishButton.focus();
   }
 
+  /** A page that goes has no time to finish a recording. */
+  const askFirst = (leaving) => leaving.preventDefault();
+
   function tick() {
     const length_ms = Date.now() - startedMs;
     clock.textContent = lengthText(length_ms / 1_000);
-    if (length_ms > LENGTH_MAX_MS) void finish();
+    if (length_ms > LENGTH_MAX_MS) void finish(keep);
   }
 
   function showLevel(level) {
@@ -127,19 +131,20 @@ export function voiceRecorder({ send, changed }) {
     ended();
   }
 
-  async function finish() {
+  async function finish(use) {
     const { stop } = recording ?? {};
     if (stop === undefined) return;
     ended();
     const { blob, duration_ms, waveform } = await stop();
     if (duration_ms < LENGTH_MIN_MS || blob.size === 0) return toast(t('voice.tooShort'));
     const file = new File([blob], recordingName(blob.type), { type: blob.type });
-    send(file, { duration_ms, waveform });
+    use(file, { duration_ms, waveform });
   }
 
   function ended() {
     recording = null;
     clearInterval(ticking);
+    removeEventListener('beforeunload', askFirst);
     if (bar.hidden) return;
     bar.hidden = true;
     changed(false);
@@ -147,7 +152,8 @@ export function voiceRecorder({ send, changed }) {
 
   function destroy() {
     gone = true;
-    cancel();
+    letGo();
+    void finish(keep);
   }
 
   return { button, bar, destroy };

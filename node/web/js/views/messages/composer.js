@@ -4,16 +4,16 @@
 
 import { avoidsDisk } from '../../database.js';
 import { h, iconButton, isComposing } from '../../dom.js';
-import { errorText, fullTime, t } from '../../i18n/index.js';
+import { fullTime, t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
-import { draftChosen, draftFiles, draftKey, draftTarget, draftText } from '../../state/drafts.js';
+import { draftChosen, draftFiles, draftKey, draftTarget, draftText, sentEdit } from '../../state/drafts.js';
 import { knownMembers } from '../../state/mention-choices.js';
 import { findMentions, withIds } from '../../state/mentions.js';
 import { may, mayUpload, readOnlyReason } from '../../state/permissions.js';
 import { isSecretRoom } from '../../state/secret.js';
-import { lastEditable } from '../../state/thread.js';
+import { lastEditable, messageAt } from '../../state/thread.js';
 import { endsInCodeBlock, toggleStars } from '../../text/editing.js';
-import { bytesOf, charactersLeft } from '../../text/length.js';
+import { bytesOf, charactersLeft, secretBytesMax } from '../../text/length.js';
 import { attachmentsView } from '../files/attachments.js';
 import { voiceRecorder } from '../files/voice-recorder.js';
 import { IS_APPLE } from '../keys.js';
@@ -25,8 +25,11 @@ import { actionButton } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
 import { commandList } from './command-list.js';
 import { draftTargetView } from './draft-target.js';
+import { sendEdit } from './edits.js';
 import { emojiList } from './emoji-list.js';
 import { mentionList } from './mention-list.js';
+import { MEDIA } from './message-content.js';
+import { isSameList } from './row-blocks.js';
 import { roomTagList } from './word-list.js';
 
 /** The counter appears when fewer bytes than this are left. */
@@ -66,7 +69,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
   const button = iconButton('send', t('composer.send'), send, { class: 'icon-button send', data: { do: 'send' } });
   const targetLine = draftTargetView(app, id, key);
   const attachments = attachmentsView(app, id, key);
-  const recorder = voiceRecorder({ send: sendVoice, changed: showRecorder });
+  const recorder = voiceRecorder({ send: sendVoice, keep: keepVoice, changed: showRecorder });
   const emoji = iconButton('smile', t('emoji.title'), (press) => openEmojiPicker(press.currentTarget, insert), {
     class: 'icon-button insert-emoji',
     data: { do: 'emoji' },
@@ -103,14 +106,13 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     unblock,
   );
   let readOnlyTimer = 0;
-  let bytesMax = Infinity;
-  /** Whether the server is working on an edit. */
-  let editing = false;
+  /** The user who has begun the last recording. */
+  let writer;
+  let serverBytesMax = Infinity;
   /** The message that the draft replies to or edits, or null. Undefined until the draft is loaded. */
   let target;
   /** What the buttons were drawn for. */
-  let files = null;
-  let limits = null;
+  let drawnFor = [];
 
   /** Other users see a typing notice for new messages only, not for edits. */
   function onInput() {
@@ -163,17 +165,25 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
   function updateControls() {
     input.style.height = 'auto';
     input.style.height = `${Math.min(input.scrollHeight, 200)}px`;
-    const { text } = outgoing();
+    const { text, bytesMax } = outgoing();
     const left = bytesMax - bytesOf(text);
     const characters = left < COUNTER_FROM ? charactersLeft(text, bytesMax) : '';
     counter.textContent = left < 0 ? t('composer.tooLong', { n: -characters }) : String(characters);
     const empty = input.value.trim() === '' && filesToSend().length === 0;
-    button.disabled = empty || left < 0 || editing;
+    button.disabled = !maySend(text, bytesMax);
     // An empty composer offers to speak instead.
     recorder.button.hidden = !empty || target?.mode === 'edit' || !mayUpload(app.store.state);
     button.hidden = !recorder.button.hidden;
     poll.hidden = !empty || Boolean(target) || isSecretRoom(app.store.state, id);
     el.classList.toggle('too-long', left < 0);
+  }
+
+  function maySend(text, bytesMax) {
+    const { state } = app.store;
+    if (bytesOf(text) > bytesMax || sentEdit(state, key)?.written === input.value) return false;
+    // A caption may be taken away.
+    const isCaption = target?.mode === 'edit' && MEDIA.has(messageAt(state, id, target.seq)?.content?.type);
+    return text !== '' || filesToSend().length > 0 || isCaption;
   }
 
   const filesToSend = () => (target?.mode === 'edit' ? NO_FILES : draftFiles(app.store.state, key));
@@ -184,7 +194,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     document.execCommand('insertText', false, text);
   }
 
-  /** The text with ids for names, and whom it mentions. */
+  /** The text with ids for names, whom it mentions, and how long it may be. */
   function outgoing() {
     const { state } = app.store;
     const chosen = draftChosen(state, key);
@@ -192,13 +202,16 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     const text = withIds(input.value.trim(), chosen, members);
     const room = state.rooms.get(id);
     const users = new Set([...members.keys(), ...Object.values(chosen)]);
-    return { text, mentions: findMentions(text, users, room !== undefined && may(room, 'mention_room')) };
+    const mentioned = findMentions(text, users, room !== undefined && may(room, 'mention_room'));
+    const message = { text, mentions: mentioned, hasTarget: Boolean(target), file: filesToSend()[0] };
+    const bytesMax = isSecretRoom(state, id) ? secretBytesMax(serverBytesMax, message) : serverBytesMax;
+    return { text, mentioned, bytesMax };
   }
 
   function send() {
-    const { text, mentions: mentioned } = outgoing();
+    const { text, mentioned, bytesMax } = outgoing();
     const files = filesToSend();
-    if ((text === '' && files.length === 0) || bytesOf(text) > bytesMax || editing) return;
+    if (!maySend(text, bytesMax)) return;
     if (target?.mode === 'edit') return edit(target.seq, text, mentioned);
     queue(text, files, mentioned);
     inviteMentioned(app, id, mentioned?.users ?? []);
@@ -231,24 +244,22 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     void attachments.add([file], use, sound);
   }
 
+  /** The recording ends after its composer, and by then the user may have left the room or logged out. */
+  function keepVoice(file, sound) {
+    const { state } = app.store;
+    if (state.me?.user === writer && state.rooms.has(id)) void attachments.addToDraft([file], sound);
+  }
+
   function showRecorder(on) {
+    if (on) writer = app.store.state.me?.user;
     box.hidden = on;
     if (!on && HAS_MOUSE.matches) input.focus({ preventScroll: true });
   }
 
-  /** The text stays in the composer until the server accepts the edit, because the outbox holds only new messages. */
-  async function edit(seq, text, mentioned) {
-    editing = button.disabled = true;
-    const written = input.value;
-    try {
-      await app.call('edit', { room: id, seq, text, cid: newId(), ...(mentioned && { mentions: mentioned }) });
-      // If the user has typed on meanwhile, the edit continues.
-      if (draftTarget(app.store.state, key)?.seq === seq && input.value === written) app.actions.leaveTarget(key);
-    } catch (error) {
-      toast(errorText(error));
-    }
-    editing = false;
-    updateControls();
+  function edit(seq, text, mentioned) {
+    const request = { room: id, seq, text, cid: newId(), ...(mentioned && { mentions: mentioned }) };
+    app.store.dispatch({ type: 'edit_sent', key, sent: { request, written: input.value } });
+    void sendEdit(app, key);
   }
 
   function setText(text) {
@@ -263,8 +274,8 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     const other = target?.mode !== next?.mode || target?.seq !== next?.seq;
     // The deletion of a message must not take the focus from another composer.
     const writes = next !== null || el.contains(document.activeElement);
-    // An empty composer may get the draft of a closed tab.
-    if (first || other || input.value === '') {
+    // A draft grows by that of a closed tab, and by a message that is taken back.
+    if (first || other || draftText(state, key).startsWith(input.value)) {
       target = next;
       if (first || input.value !== draftText(state, key)) setText(draftText(state, key));
     }
@@ -273,15 +284,17 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
   }
 
   function update(state) {
-    bytesMax = state.limits?.text_bytes_max ?? bytesMax;
+    serverBytesMax = state.limits?.text_bytes_max ?? serverBytesMax;
     updateReadOnly(state);
     // Before the first connect the user is unknown, and so are the drafts.
     if (state.session === null) return;
     syncDraft(state);
     attachments.update(state, target?.mode === 'edit');
-    if (files !== filesToSend() || limits !== state.limits) updateControls();
-    files = filesToSend();
-    ({ limits } = state);
+    const now = [filesToSend(), state.limits, target?.mode, sentEdit(state, key), isSecretRoom(state, id)];
+    if (!isSameList(now, drawnFor)) updateControls();
+    drawnFor = now;
+    // Only the room tells whether an edit must be encrypted.
+    if (state.rooms.has(id)) void sendEdit(app, key);
   }
 
   async function unblockPeer() {

@@ -2,6 +2,7 @@
 
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { sentEdit } from '../../state/drafts.js';
 import { briefAuthorName } from '../../state/profiles.js';
 import { messageAt } from '../../state/thread.js';
 import { previewText } from './message-content.js';
@@ -21,10 +22,11 @@ export function draftTargetView(app, id, key) {
     if (target === null) return;
     const message = messageAt(state, id, target.seq);
     const brief = message ? previewText(message, state) : t('message.earlier');
-    const words =
+    const about =
       target.mode === 'edit'
         ? t('message.editing', { text: brief })
         : t('message.answering', { name: message ? briefAuthorName(state, message) : '', text: brief });
+    const words = sentEdit(state, key) ? t('message.editWaits') : about;
     if (text.textContent !== words) text.textContent = words;
   }
 

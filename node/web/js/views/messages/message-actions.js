@@ -25,6 +25,7 @@ import { forwardDialog } from './forward.js';
 import { previewText } from './message-content.js';
 import { reactionsDialog } from './reactions.js';
 import { setSaved } from './saved.js';
+import { deleteKeepingCaption } from './take-back.js';
 
 /** So many reactions are offered at once. The picker has all others. */
 const QUICK_REACTIONS = 6;
@@ -45,7 +46,7 @@ export function messageMenu(app, { room, thread = null }, seq, anchor = null) {
     at,
     [
       rights.react && emojiRow(app, room, message, () => menu.close()),
-      ...items(app, { room, thread }, message, rights),
+      ...items(app, { room, thread }, message, rights, row),
     ],
     { label: t('message.actions'), about },
   );
@@ -54,7 +55,7 @@ export function messageMenu(app, { room, thread = null }, seq, anchor = null) {
 }
 
 /** One line for each action: `one(name, icon, run)` has the text `message.NAME`. */
-function items(app, { room, thread }, message, rights) {
+function items(app, { room, thread }, message, rights, row) {
   const key = draftKey(room, thread);
   const { seq } = message;
   const isMember = !isPreviewed(app.store.state, room);
@@ -63,9 +64,16 @@ function items(app, { room, thread }, message, rights) {
   const one = (name, icon, run) => ({ name, icon, run, label: t(`message.${name}`) });
   const copy = (text) => async () => toast(t((await copyText(text)) ? 'message.copied' : 'message.notCopied'));
   const text = withNames(message, app.store.state.names);
+  const nextTile = rights.edit && text && row?.matches('.tile') && row.nextElementSibling;
   const remove = () =>
-    confirmDialog(t('message.delete'), t('message.deleteText'), t('message.delete'), () =>
-      app.call('delete', { room, seq }),
+    confirmDialog(
+      t('message.delete'),
+      nextTile ? `${t('message.deleteText')} ${t('message.captionStays')}` : t('message.deleteText'),
+      t('message.delete'),
+      () =>
+        nextTile
+          ? deleteKeepingCaption(app, room, seq, Number(nextTile.dataset.seq))
+          : app.call('delete', { room, seq }),
     );
   return [
     isMember && isPicture(message) && one('view', 'picture', opener(app, message)),

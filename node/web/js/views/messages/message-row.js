@@ -16,6 +16,7 @@ import { endNote, stopButton } from './live.js';
 import { messageMenu } from './message-actions.js';
 import { marks, quote, reactions, threadLink } from './message-content.js';
 import { richText } from './rich-text.js';
+import { takeBack } from './take-back.js';
 import { webCard } from './web-card.js';
 
 export function messageRow(app, place, row, state) {
@@ -198,6 +199,10 @@ const heldNote = (app, row, room) =>
 
 function failedNote(app, row, room) {
   const asks = row.error === HAS_LOCATION;
+  const edit = ({ target }) => {
+    target.dispatchEvent(new Event('leave-messages', { bubbles: true }));
+    void takeBack(app, room, row.key);
+  };
   return v(
     'div',
     { class: 'failed-note', role: 'alert' },
@@ -211,6 +216,7 @@ function failedNote(app, row, room) {
       { type: 'button', 'data-do': 'retry', onclick: () => app.sender.retry(room, row.key) },
       t(asks ? 'files.sendAnyway' : 'send.retry'),
     ),
+    v('button', { type: 'button', 'data-do': 'take-back', onclick: edit }, t('message.edit')),
     discardButton(app, row, room),
   );
 }

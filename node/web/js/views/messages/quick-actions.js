@@ -63,7 +63,9 @@ export function quickActions(app, place, list) {
     if (!hasOpenDialog()) bar.remove();
   }
 
-  const rowOf = (target) => target.closest?.('.message');
+  /** The caption of an album is the text of its first picture. */
+  const rowOf = (target) =>
+    target.closest?.('.message') ?? target.closest?.('.album-caption')?.closest('.album').querySelector('.message');
 
   list.addEventListener('pointerover', ({ target, pointerType }) => {
     if (pointerType !== 'touch' && rowOf(target)) showOn(rowOf(target));
@@ -78,7 +80,8 @@ export function quickActions(app, place, list) {
   onMenuRequest(
     list,
     // Links, fields and players have a menu of the browser.
-    (target) => (target.closest('a, input, .voice, .deleted') ? null : target.closest('.message[data-status=logged]')),
+    (target) =>
+      target.closest('a, input, .voice, .deleted') ? null : rowOf(target)?.closest('.message[data-status=logged]'),
     (row, point) => messageMenu(app, place, Number(row.dataset.seq), point),
   );
   showWhoReacted(app, room, list);

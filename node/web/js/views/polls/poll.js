@@ -34,8 +34,7 @@ export function Poll({ app, message, children = null }) {
     const now = withWaitingChanges(app.store.state, messageAt(app.store.state, room, seq) ?? message);
     const answers = choiceAfter(content, now.poll?.mine ?? [], index);
     try {
-      await app.call('vote', { room, seq, answers });
-      app.store.dispatch({ type: 'own_vote_known', room, seq, answers });
+      await app.call('vote', { room, seq, answers, ...(content.multiple && { answer: index }) });
     } catch (error) {
       toast(error.name === 'conflict' ? t('poll.tooLate') : errorText(error));
     }
