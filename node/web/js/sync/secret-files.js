@@ -2,6 +2,7 @@
 // The addresses of files that stay in memory, as blob URLs: those of secret rooms, and all that a shared computer shows.
 
 import { avoidsDisk } from '../database.js';
+import { MadangError } from '../sdk.js';
 import { isRemoved } from '../state/removed.js';
 import { shownAs } from '../state/secret.js';
 
@@ -14,6 +15,10 @@ import { shownAs } from '../state/secret.js';
 
 /** Beyond this the oldest files are forgotten, and downloaded again when they are shown. */
 export const KEPT_BYTES_MAX = 200 * 2 ** 20;
+
+/** A download that fails for the moment is tried this often while there is a connection. */
+const TRIES = 3;
+const RETRY_MS = 1_000;
 
 /** @type {(encrypted: Encrypted) => string} */
 const keyOf = ({ room, seq }) => `${room} ${seq}`;
@@ -60,10 +65,24 @@ export function withSecretFiles(store, addresses, download) {
     return entry;
   }
 
+  /** @param {Encrypted} encrypted Without a connection it waits, as the address of a plain file does. */
+  async function downloadWhenOnline(encrypted) {
+    const isOnline = () => store.state.connection.state === 'online';
+    for (let failures = 0; ;) {
+      try {
+        return await download(encrypted.room, encrypted.file);
+      } catch (error) {
+        if (!(error instanceof MadangError && error.temporary) || (isOnline() && ++failures >= TRIES)) throw error;
+        do await new Promise((done) => setTimeout(done, Math.max(RETRY_MS, error.retryAfterMs)));
+        while (!isOnline() && kept.has(keyOf(encrypted)));
+        if (!kept.has(keyOf(encrypted))) throw error;
+      }
+    }
+  }
+
   /** @param {Encrypted} encrypted */
   function find(encrypted) {
-    const { room, file } = encrypted;
-    const get = async () => new Blob([await download(room, file)], { type: shownAs(file).mime });
+    const get = async () => new Blob([await downloadWhenOnline(encrypted)], { type: shownAs(encrypted.file).mime });
     return keep(keyOf(encrypted), encrypted, get).address;
   }
 
