@@ -52,7 +52,18 @@ export function createSecretHistory(store, device, reveal) {
       store.dispatch({ type: 'lost_messages_counted', room, length });
   }
 
+  /** The list that the browser has stored has nothing decrypted. The device has it, until the server sends a new list. */
+  async function revealStoredList() {
+    for (const { room, secret, last } of store.state.rooms.values()) {
+      if (!secret || !last || store.state.savedAt_ms === null) continue;
+      const [message] = (await stored({ room, after: last.seq - 1, limit: 1 }))?.events ?? [];
+      if (message && store.state.savedAt_ms !== null)
+        store.dispatch({ type: 'secret_room_known', room, last: message });
+    }
+  }
+
   store.subscribe((state, { type, room }) => {
+    if (type === 'state_restored') revealStoredList().catch(() => {});
     if (type === 'session_ended') failed.clear();
     if (type === 'secret_history_changed') revealAgain(String(room)).catch(() => {});
     if (type === 'secrets_wanted')
