@@ -109,7 +109,8 @@ test('the other rooms work while a shard is lost, and its rooms come back withou
           () => false,
         ),
     );
-  await fresh.page.locator('dialog [data-do=reload]').click();
+  // The list may have read itself again by now, which hides the button.
+  await fresh.page.locator('dialog [data-do=reload]').dispatchEvent('click');
   await fresh.page.locator('.open-rooms').getByText('Attic').waitFor();
   await fresh.page.locator('dialog .partial-note').waitFor({ state: 'hidden' });
   await fresh.closeDialogs();

@@ -18,7 +18,7 @@ import { unreadTotal } from './state/rooms.js';
 import { createStore } from './store.js';
 import { createActivity } from './sync/activity.js';
 import { createAttention } from './sync/attention.js';
-import { createCall, createClient, createUserCall } from './sync/client.js';
+import { createCall, createClient, createUserCall, tellingChanges } from './sync/client.js';
 import { createDevice } from './sync/device.js';
 import { createFocus } from './sync/focus.js';
 import { createNotifications } from './sync/notifications.js';
@@ -34,6 +34,7 @@ import { loadTeam, showTitle } from './team.js';
 import { createUnsentBackup } from './unsent-backup.js';
 import { createUnsentFiles } from './unsent-files.js';
 import { createUnsentStorage } from './unsent-storage.js';
+import { retryAvatars } from './vdom.js';
 import { withFreshProof } from './views/accounts/fresh-proof.js';
 import { createGate } from './views/accounts/gate.js';
 import { authView } from './views/accounts/login.js';
@@ -126,7 +127,7 @@ const app = {
     notes: () => notes,
   }),
   ...sessionServices(),
-  call: userCall,
+  call: tellingChanges(store, userCall),
   callWithoutProof: createUserCall(client),
   request: (path, options) => client.request(path, options),
   onPush: (listener) => client.on('push', listener),
@@ -291,8 +292,8 @@ function connectionChanged(link) {
   void lastState.describe({ user: link.user, nodes: link.nodes });
   worker.connected(link.nodes);
   focus.connected();
-  if (store.state.search?.onDevice) app.searcher.again();
   app.addresses.flush();
+  retryAvatars();
   app.webPreviews.flush();
   void app.activity.connected();
   app.sync.connected(link.resume).catch((error) => toast(errorText(error)));
@@ -356,6 +357,7 @@ function mount() {
 }
 
 function languageChosen() {
+  store.dispatch({ type: 'language_changed' });
   mount();
   if (!host) void app.notifications.languageChanged();
 }

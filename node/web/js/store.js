@@ -165,6 +165,9 @@ export function reduce(state, input) {
       return EMPTY;
     case 'connection_changed':
       return connectionChanged(state, input.connection);
+    // Subscribers hear only of a new state.
+    case 'change_made':
+      return { ...state };
     case 'me_loaded':
       return {
         ...state,

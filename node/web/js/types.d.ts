@@ -84,8 +84,8 @@ export interface Reading {
   unseen: boolean;
   /** The page has moved the view past unread messages, so reaching the end does not read them. */
   skipped: boolean;
-  /** Where the user has left it. */
-  position: Position | null;
+  /** Where the user has left it, and how far it was read then. */
+  position: (Position & { readSeq: number }) | null;
 }
 
 /** A message on its way to the server (state/outbox.js). */

@@ -43,6 +43,14 @@ export const vIconButton = (name, label, onclick, props) =>
 const HUES = 12;
 /** The addresses of pictures that were shown. The browser has them in memory, so drawn again they need not flicker. */
 const shownPictures = new Set();
+/** @type {Set<() => void>} Each lets an avatar try again whose picture has failed. */
+const retries = new Set();
+
+/** Runs after each connect. */
+export function retryAvatars() {
+  for (const retry of retries) retry();
+  retries.clear();
+}
 
 /**
  * A circle with `sign`, or else the first letter of a name. The colour follows from the id, so it never changes. `look`
@@ -63,7 +71,10 @@ export function Avatar({ id, name, look, picture, sign }) {
     shownPictures.add(src);
     setTried({ picture, failed: false });
   };
-  const onerror = () => setTried({ picture, failed: true });
+  const onerror = () => {
+    setTried({ picture, failed: true });
+    retries.add(() => setTried({ picture, failed: false }));
+  };
   return v(
     'span',
     { class: look && look !== 'offline' ? `avatar ${look}` : 'avatar', 'aria-hidden': 'true', style },

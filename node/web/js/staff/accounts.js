@@ -16,6 +16,7 @@ import { searchedList } from './searched-list.js';
 
 export const userList = (app) =>
   searchedList({
+    app,
     label: t('accounts.search'),
     none: t('contacts.nobody'),
     load: (fields) => app.call('accounts', fields).then((page) => ({ ...page, rows: page.accounts })),
@@ -52,10 +53,10 @@ const userRow = (app, { user, display_name, created_ms, devices, role, suspended
     ),
   );
 
-/** One account. It is loaded again after each change. */
+/** One account. */
 export function accountView(app, user) {
   const el = h('div', { class: 'staff-one' });
-  drawLate(el, async (reload) => drawAccount(app, await app.call('account', { user }), reload));
+  drawLate(el, async (reload) => drawAccount(app, await app.call('account', { user }), reload), app);
   return el;
 }
 

@@ -10,6 +10,7 @@ import { pagedList } from '../views/shared/paged-list.js';
 export const keyList = (app) => [
   h('p', { class: 'hint' }, t('keys.hint'), ' ', h('code', {}, 'madang key create NAME --scopes users,rooms,send')),
   pagedList({
+    app,
     load: () => app.call('server_keys').then(({ keys }) => ({ rows: keys, next: null })),
     row: (key, reload) => keyRow(app, key, reload),
     none: t('keys.none'),

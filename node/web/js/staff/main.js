@@ -2,10 +2,10 @@
 
 import { token } from '../browser-storage.js';
 import { isSharedComputer } from '../database.js';
-import { chooseLanguage, errorText, t } from '../i18n/index.js';
+import { chooseLanguage, t } from '../i18n/index.js';
 import { createSteps } from '../routing/steps.js';
 import { sessionConfirmed, sessionEnded, sessionWiped } from '../session-end.js';
-import { createClient, createUserCall } from '../sync/client.js';
+import { createClient, createUserCall, tellingChanges } from '../sync/client.js';
 import { limitSharedSessions } from '../sync/session-limit.js';
 import { loadTeam } from '../team.js';
 import { withFreshProof } from '../views/accounts/fresh-proof.js';
@@ -18,20 +18,37 @@ import { addressOf, reduce, START } from './state.js';
 import { staffPageView } from './view.js';
 
 deliverMovedClicks();
-const client = createClient({ onLink: connectionChanged, onPush: () => {} });
+const client = createClient({
+  onLink: connectionChanged,
+  onPush: (name) => name === 'inbox' && dispatch({ type: 'inbox_changed' }),
+});
 limitSharedSessions(client);
 let state = START;
 let view = null;
 /** The token of this page's session. Another tab may have stored a newer one. */
 let ownToken = null;
 
-const app = {
-  call: withFreshProof(createUserCall(client), () => ownToken),
-  store: {
-    get state() {
-      return state;
-    },
+const listeners = new Set();
+const subscribe = (listener) => {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+};
+/** As much of the chat page's store as the shared views use. */
+const store = {
+  get state() {
+    return state;
   },
+  dispatch,
+  subscribe,
+  onPaint: subscribe,
+};
+
+const app = {
+  call: tellingChanges(
+    store,
+    withFreshProof(createUserCall(client), () => ownToken),
+  ),
+  store,
   /** Lists here show people by their letter. */
   pictureOf: () => null,
   addressOfUser: (user) => addressOf('users', user),
@@ -51,6 +68,7 @@ const gate = createGate(app, { mount, user: () => (ownToken === null ? null : cl
 function dispatch(input) {
   state = reduce(state, input);
   view?.update?.(state);
+  for (const listener of listeners) listener(state, input);
 }
 
 function startSession(value) {
@@ -112,7 +130,7 @@ async function loadRole() {
   } catch (error) {
     if (error.name === 'forbidden') heard({ type: 'staff_refused' });
     // The next connection asks again.
-    else if (error.name !== 'offline') heard({ type: 'staff_failed', problem: errorText(error) });
+    else if (error.name !== 'offline') heard({ type: 'staff_failed', problem: error });
   }
 }
 

@@ -18,6 +18,7 @@ export const roomList = (app) => [
   h('p', { class: 'hint' }, t('allrooms.hint')),
   defaultRoomList(app),
   ...searchedList({
+    app,
     label: t('allrooms.search'),
     none: t('allrooms.none'),
     load: (fields) => app.call('all_rooms', fields).then((page) => ({ ...page, rows: page.rooms })),
@@ -43,10 +44,16 @@ function defaultRoomList(app) {
         ),
       ),
     );
-  drawLate(el, async () => {
-    const { rooms = [] } = await app.call('default_rooms').catch(() => ({}));
-    return rooms.length > 0 ? [h('h2', {}, t('everybody.list')), h('ul', { class: 'paged' }, rooms.map(row))] : null;
-  });
+  drawLate(
+    el,
+    async () => {
+      const { rooms = [] } = await app
+        .call('default_rooms')
+        .catch((error) => (error.temporary ? Promise.reject(error) : {}));
+      return rooms.length > 0 ? [h('h2', {}, t('everybody.list')), h('ul', { class: 'paged' }, rooms.map(row))] : null;
+    },
+    app,
+  );
   return el;
 }
 
@@ -81,11 +88,16 @@ const roomRow = (app, { room, title, kind, owner, members, seq, archived, last_e
 
 export function roomView(app, id) {
   const facts = h('div', { class: 'staff-one' });
-  drawLate(facts, async (reload) => {
-    const { room } = await app.call('inspect_room', { room: id, limit: 1 });
-    return [...drawRoom(app, room), roomActions(app, room, reload)];
-  });
+  drawLate(
+    facts,
+    async (reload) => {
+      const { room } = await app.call('inspect_room', { room: id, limit: 1 });
+      return [...drawRoom(app, room), roomActions(app, room, reload)];
+    },
+    app,
+  );
   const list = pagedList({
+    app,
     load: async (next) => {
       const { members, next: more } = await app.call('inspect_room', { room: id, ...(next && { next }) });
       return { rows: members, next: more };

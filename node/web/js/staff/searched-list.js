@@ -7,7 +7,7 @@ import { pagedList } from '../views/shared/paged-list.js';
 const PAUSE_MS = 300;
 
 /** `load({ search?, next? })` returns `{ rows, next, partial }`, and `row(value)` draws a row. */
-export function searchedList({ label, none, load, row }) {
+export function searchedList({ app, label, none, load, row }) {
   const results = h('div', {});
   let shown = null;
   let timer = 0;
@@ -29,6 +29,7 @@ export function searchedList({ label, none, load, row }) {
     if (search === shown) return;
     shown = search;
     const list = pagedList({
+      app,
       load: (next) => load({ ...(search && { search }), ...(next && { next }) }),
       row,
       none,

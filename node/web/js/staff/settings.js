@@ -2,7 +2,9 @@
 
 import { h } from '../dom.js';
 import { fullTime, knownText, t } from '../i18n/index.js';
+import { render, v } from '../vdom.js';
 import { confirmDialog } from '../views/shared/dialog.js';
+import { follow } from '../views/shared/follow.js';
 import { field, form, refuse } from '../views/shared/form.js';
 import { drawLate } from '../views/shared/late.js';
 import { toast } from '../views/shared/toast.js';
@@ -55,10 +57,12 @@ export function settingsView(app) {
 
   function showChanges(settings) {
     const rows = settings.changes.map(changeRow);
-    changes.replaceChildren(...(rows.length > 0 ? rows : [h('li', {}, t('tunables.unchanged'))]));
+    render(rows.length > 0 ? rows : v('li', {}, t('tunables.unchanged')), changes);
   }
 
   drawLate(el, () => app.call('tunables').then(show));
+  // The forms keep what is typed.
+  follow(app, el, () => app.call('tunables').then(showChanges), {});
   return [el];
 }
 
@@ -99,10 +103,10 @@ function settingRow(app, { name, value, default: usual, min, max, what }, change
 
 function changeRow({ at_ms, by, name, from, to }) {
   const { text } = unitOf(name);
-  return h(
+  return v(
     'li',
     { class: 'entry' },
-    h('span', {}, t('tunables.change', { by: `@${by}`, name, from: text(from), to: text(to) })),
-    h('small', {}, fullTime(at_ms)),
+    v('span', {}, t('tunables.change', { by: `@${by}`, name, from: text(from), to: text(to) })),
+    v('small', {}, fullTime(at_ms)),
   );
 }

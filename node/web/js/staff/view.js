@@ -1,7 +1,7 @@
 // The frame of the staff page: the way back to the chat, the parts, and the one that is open.
 
 import { h, iconButton } from '../dom.js';
-import { t } from '../i18n/index.js';
+import { errorText, t } from '../i18n/index.js';
 import { teamLogo, teamName } from '../team.js';
 import { connectionStatusView } from '../views/shared/connection-status.js';
 import { actionButton } from '../views/shared/form.js';
@@ -61,7 +61,7 @@ export function staffPageView(app) {
   function update(state) {
     status.update(state);
     const place = shownPlace(state);
-    const now = JSON.stringify([place, state.role, state.problem]);
+    const now = JSON.stringify([place, state.role, state.problem?.name]);
     if (now === shown) return;
     // After a click on a link the heading says where one is. At the start the focus stays at the top.
     const isClick = shown !== null && Boolean(document.activeElement?.closest('.staff-page a'));
@@ -93,6 +93,6 @@ const waiting = (app, problem) =>
   problem === null
     ? [h('p', { class: 'hint', role: 'status' }, t('room.loading'))]
     : [
-        h('p', { class: 'problem', role: 'alert' }, problem),
+        h('p', { class: 'problem', role: 'alert' }, errorText(problem)),
         h('div', {}, actionButton(t('connection.retry'), app.loadRole)),
       ];

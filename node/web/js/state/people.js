@@ -2,10 +2,11 @@
 
 import { rankOf } from './permissions.js';
 import { isOnline } from './presence.js';
-import { SYSTEM, withProfiles } from './profiles.js';
+import { SYSTEM, withLanguage, withProfiles } from './profiles.js';
 import { sortedRooms } from './rooms.js';
 
 export const people = {
+  language_changed: withLanguage,
   names_loaded: (state, { profiles, partial }) => ({ ...state, ...withProfiles(state, profiles, { partial }) }),
 
   members_loaded(state, { room, members, next, first, partial = false }) {

@@ -1,6 +1,7 @@
 // Presence, typing and read receipts of other users, and the user's own presence. Times come with the inputs, so
 // nothing here reads a clock.
 
+import { t } from '../i18n/index.js';
 import { countNotRead } from '../sdk.js';
 
 /** A typing notice expires after this time unless it is repeated. */
@@ -77,6 +78,10 @@ function typing(state, room, user, until_ms) {
 
 /** `online`, `idle` or `offline`. */
 export const presenceOf = (state, user) => state.presence.get(user)?.state ?? 'offline';
+
+/** The same in words. Without a connection the page does not know it, and says nothing. */
+export const presenceText = (state, user) =>
+  state.connection.state === 'online' ? t(`presence.${presenceOf(state, user)}`) : '';
 
 export const isOnline = (state, user) => presenceOf(state, user) !== 'offline';
 

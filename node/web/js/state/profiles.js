@@ -80,3 +80,11 @@ export function withProfiles(state, profiles, { partial = false } = {}) {
   }
   return { names, pictures, bots, deletedUsers, restoredNames, productName };
 }
+
+/** A state whose names are in the current language. */
+export function withLanguage(state) {
+  const names = new Map(state.names);
+  for (const user of state.deletedUsers) names.set(user, t('delete.user'));
+  if (names.has(SYSTEM)) names.set(SYSTEM, systemName(state));
+  return { ...state, names };
+}

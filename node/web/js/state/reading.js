@@ -5,7 +5,7 @@
 import { roomReadSeq } from '../sdk.js';
 import { followedThread, unreadInRoom } from './rooms.js';
 
-/** @import { Place, Position, Reading, State, Thread, Timeline } from '../types.js' */
+/** @import { Place, Reading, State, Thread, Timeline } from '../types.js' */
 /** @import { ReadMark } from '../sdk.js' */
 
 /** @type {Reading} */
@@ -118,6 +118,6 @@ export const reading = {
   /** @type {Reducer} All new messages were shown, or the user does without them. */
   end_seen: (state, { place }) => withWindow(state, place, { unseen: false, skipped: false }),
 
-  /** @type {Reducer<{ position: Position | null }>} The view has closed. `position` is null if it was at the end. */
+  /** @type {Reducer<Pick<Reading, 'position'>>} The view has closed. `position` is null if it was at the end. */
   place_left: (state, { place, position }) => withWindow(state, place, { position }),
 };

@@ -1,5 +1,5 @@
 // The messages that are gone: deleted, expired, or in a room that the user is no longer in. Lists and dialogs have
-// copies of messages, which no event changes, so they look here (views/shared/removed.js).
+// copies of messages, which no event changes, so they look here (views/shared/paged-list.js, removed.js).
 
 /** The state keeps this many removals. A view looks at them at the next paint. */
 export const REMOVALS_MAX = 1_000;

@@ -1,5 +1,6 @@
 // The lists as they were last shown. Messages are in the store of events (sync/device.js).
 
+import { withLanguage } from './profiles.js';
 import { sealedRoom } from './secret.js';
 
 /** The lists are cut to what a user looks at first. */
@@ -20,6 +21,7 @@ export function toSave(state) {
     deletedUsers: new Set([...state.deletedUsers].filter((user) => savedNames.has(user))),
     rooms: new Map([...rooms].slice(0, ROOMS_SAVED).map(([id, room]) => [id, sealedRoom(room)])),
     names: savedNames,
+    productName: state.productName,
     pictures: new Map([...pictures].filter(([user]) => savedNames.has(user))),
   };
 }
@@ -36,8 +38,8 @@ export const restored = {
   state_restored(state, { saved: { open: _, timelines: __, at_ms, ...lists } }) {
     if (state.me !== null || state.rooms.size > 0) return state;
     return {
-      ...state,
-      ...lists,
+      // Another tab may have changed the language.
+      ...withLanguage({ ...state, ...lists }),
       notify: state.notify ?? lists.notify ?? null,
       saved: state.saved ?? lists.saved ?? null,
       restoredNames: new Set(lists.names.keys()),

@@ -1,5 +1,7 @@
 // The search in messages: what is asked, and what was found. It stays when its panel closes.
 
+import { isRemoved } from './removed.js';
+
 /** What the user can ask for. `from` is a user id, `has` is `image`, `file` or `link`, `since` and `until` are days. */
 export const NO_FILTERS = { room: '', from: '', has: '', since: '', until: '' };
 
@@ -11,6 +13,8 @@ const START = {
   /** How the text was understood (sync/search-words.js). The next pages must ask the same. */
   meant: null,
   found: [],
+  /** How many pages `found` has. */
+  pages: 0,
   next: null,
   partial: false,
   /** The words that the server has searched for instead, since those that were typed found nothing. */
@@ -58,12 +62,15 @@ export const search = {
 
   search_loaded(
     state,
-    { asked, first, found, next = null, partial = false, searched_for = null, problem = null, onDevice },
+    { asked, first, found, next = null, partial = false, searched_for = null, problem = null, onDevice, pages = 1 },
   ) {
     if (state.search?.asked !== asked) return state;
     return changed(state, {
       status: 'done',
-      found: first ? found : [...state.search.found, ...found],
+      // A message may go while its page is on the way.
+      found: [...(first ? [] : state.search.found), ...found.filter(({ event }) => !isRemoved(state, event))],
+      pages: first ? pages : state.search.pages + 1,
+      error: null,
       next,
       partial,
       onDevice,

@@ -11,7 +11,7 @@ import {
   withOwnVote,
 } from '../sdk.js';
 import { isWriting, newsAt, withPresses } from './messages.js';
-import { AT_END, atFirstUnread, openPlaces, placesIn, unreadAt, windowOf, withWindow } from './reading.js';
+import { AT_END, atFirstUnread, markerOf, openPlaces, placesIn, unreadAt, windowOf, withWindow } from './reading.js';
 import { unreadInRoom } from './rooms.js';
 import { changesDevices } from './secret.js';
 import { isOnlyInThread, messageAt } from './thread.js';
@@ -111,19 +111,24 @@ const withEvents = (state, room, events, after) =>
   });
 
 export const timelines = {
-  /** A room opens where the user left it, or else at the read mark. A window that begins after that is loaded again. */
+  /**
+   * A room opens where the user left it, unless they have read on elsewhere. Otherwise it opens at the read mark, and a
+   * window that begins after that is loaded again.
+   */
   room_opened(before, { room }) {
     const state = before.thread?.room === room ? before : withoutThread(before);
     if (room === null || state.open === room) return state;
     const isOnline = state.connection.state === 'online';
     const timelines = new Map(state.timelines);
     const known = isOnline && timelines.get(room)?.restored ? undefined : timelines.get(room);
+    const my = state.rooms.get(room)?.my;
     // Without a connection an incomplete window is better than none.
-    const holds = known?.newest && (!isOnline || reachesUnread(known, state.rooms.get(room)?.my));
-    const isAway = known?.position && !known.following;
+    const holds = known?.newest && (!isOnline || reachesUnread(known, my));
+    const isAway = known?.position && !known.following && markerOf(my, { room }) <= known.position.readSeq;
+    const fresh = atFirstUnread(state, { room });
     const opened = isAway
-      ? { ...known, unseen: false }
-      : { ...(holds ? known : START), ...atFirstUnread(state, { room }) };
+      ? { ...known, divider: fresh.divider, unseen: false }
+      : { ...(holds ? known : START), ...fresh };
     // The map is in the order of opening, so its first entry is the oldest.
     timelines.delete(room);
     timelines.set(room, opened);

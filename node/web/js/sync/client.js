@@ -112,6 +112,15 @@ export function createUserCall(client, isTakenBack = (_operation, _fields) => fa
   };
 }
 
+/** Returns `call` so that it tells the store of each change: lists may show what it has changed (views/shared/follow.js). */
+export const tellingChanges =
+  (store, call) =>
+  async (operation, ...fields) => {
+    const response = await call(operation, ...fields);
+    if (!READS.includes(operation)) store.dispatch({ type: 'change_made' });
+    return response;
+  };
+
 /** Resolves with the first of these states that the client enters, or with null at `untilMs`. */
 const nextState = (client, states, untilMs) =>
   new Promise((resolve) => {

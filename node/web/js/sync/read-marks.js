@@ -36,8 +36,9 @@ const REPORT_EVERY_MS = 1_500;
  * @param {() => boolean} options.isOutdated Whether the state is older than the connection, after a reconnect.
  * @param {(part: 'room' | 'thread') => boolean} options.sees Whether somebody sees that part now.
  * @param {() => void} options.onStale Counts may be outdated.
+ * @param {(room: string) => void} options.onUnlisted A room that the page has not loaded has unread messages.
  */
-export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
+export function createReadMarks(store, call, { isOutdated, sees, onStale, onUnlisted }) {
   /** @type {Map<string, Progress>} Of the open places, and of those that are yet to be reported. */
   const progress = new Map();
   /** @type {Set<string>} Places that are being marked as unread. */
@@ -51,10 +52,13 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     me: () => store.state.me?.user ?? '',
     isBlocked: (user) => store.state.blocks.has(user),
     onStale,
+    onUnlisted,
     onCounts(room, counts) {
       // On any device.
-      for (const place of openPlaces(store.state))
-        if (place.room === room && isMarkedUnread(place, known.get(room), counts)) hold(place, markerOf(counts, place));
+      for (const place of openPlaces(store.state).filter((open) => open.room === room)) {
+        if (isMarkedUnread(place, known.get(room), counts)) hold(place, markerOf(counts, place));
+        else moveLine(place, markerOf(counts, place));
+      }
       known.set(room, counts);
       store.dispatch({ type: 'read_moved', ...counts, room });
     },
@@ -69,9 +73,17 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     if (input.type === 'connection_lost') counter.pause();
     if (input.type === 'room_chosen') release({ room: String(input.room) });
     if (input.type === 'session_ended') unreadMarks.forget();
-    if (state.blocks !== old.blocks && !isSame(state.blocks, old.blocks)) counter.recountAll('always').catch(() => {});
+    if (state.blocks !== old.blocks && !isSame(state.blocks, old.blocks)) recount('always');
     for (const place of openPlaces(state)) follow(place, old, input);
   });
+
+  /** @param {'always' | 'after a break'} when */
+  function recount(when) {
+    // Without a connection, the next one counts.
+    counter
+      .recountAll(when)
+      .catch((/** @type {MadangError} */ { temporary, name }) => temporary && name !== 'offline' && onStale());
+  }
 
   /** @type {(place: Place) => boolean} */
   const isSeen = (place) => sees(place.thread === undefined ? 'room' : 'thread');
@@ -141,6 +153,20 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     unreadMarks.write(placeKey(place), divider);
     Object.assign(progressOf(place), { seen: 0, sent: 0 });
     store.dispatch({ type: 'unread_marked', place, divider });
+  }
+
+  /**
+   * The line above messages that nobody has seen here follows what another device reads.
+   * @param {Place} place
+   * @param {number} divider
+   */
+  function moveLine(place, divider) {
+    const log = windowOf(store.state, place);
+    if (log === undefined || log.divider === null) return;
+    // At the end all is seen, and the marker also moves by what the user sends.
+    if (log.following && !log.unseen && !log.skipped) return;
+    if (divider > Math.max(log.divider, progressOf(place).seen))
+      store.dispatch({ type: 'unread_marked', place, divider });
   }
 
   /** Reads what is in view of the open room and thread, and tells the server all that it has yet to hear. */
@@ -324,7 +350,7 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
    * @param {boolean} resumed
    */
   function connected(resumed) {
-    if (resumed) return void counter.recountAll('if totals differ').catch(() => {});
+    if (resumed) return recount('after a break');
     counter.forget();
     known.clear();
   }

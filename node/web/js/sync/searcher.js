@@ -24,37 +24,62 @@ export function createSearcher(store, call, { loadRoom, loadRooms, requestName }
   const more = () => store.state.search?.status === 'done' && store.state.search.next && load(false);
 
   async function load(first) {
-    const { asked, next, ...question } = store.state.search;
+    const { asked, next, meant: before } = store.state.search;
     store.dispatch({ type: 'search_requested' });
     try {
-      while (/\bin[:：]/i.test(question.text) && store.state.nextRooms && store.state.connection.state === 'online')
-        await loadRooms(false);
-      let { meant, plain, text } = question;
-      if (plain === 'minus') text = withoutMinus(text);
-      if (first) meant = plain === 'all' ? {} : await readWords(text, store.state, call);
+      const meant = first ? await understand(store.state.search) : before;
       if (store.state.search?.asked !== asked) return;
       store.dispatch({ type: 'search_understood', meant });
-      const { problem, without = [] } = meant;
-      if (problem) return store.dispatch({ type: 'search_loaded', asked, first: true, found: [], problem });
-      const all = { ...question, ...meant };
-      const fields = {
-        // A typed room, or exclusions alone, ask for every message.
-        ...(searchFields(all) ?? (all.room ? { room: all.room } : { after_ms: 0 })),
-        limit: without.length > 0 ? PAGE_WITH_EXCLUSIONS : PAGE,
-        ...(!first && { next }),
-      };
-      // The cursor keeps `other_forms` for the next pages.
-      const page = await call('search', { ...fields, ...(first && { other_forms: true }) });
-      page.found = page.found.filter(({ event }) => !without.some((filters) => matches(event, filters)));
-      const events = page.found.map(({ event }) => event);
-      const unknown = new Set(events.map(({ room }) => room).filter((room) => !store.state.rooms.has(room)));
-      await Promise.all([...unknown].map((room) => loadRoom(room).catch(() => {})));
-      for (const user of events.flatMap(({ user, mentions }) => [user, ...(mentions?.users ?? [])])) requestName(user);
+      const page = await readPage(store.state.search, meant, first ? null : next);
       store.dispatch({ type: 'search_loaded', asked, first, ...page });
     } catch (error) {
       store.dispatch({ type: 'search_failed', asked, error });
     }
   }
 
-  return { change, more, again: () => more() || change({}, { now: true }) };
+  /** Reads the shown pages again. They stay as they are meanwhile, and after a failure. */
+  async function refresh() {
+    const { search } = store.state;
+    if (search?.status !== 'done') return;
+    const meant = await understand(search);
+    let all = { ...(await readPage(search, meant, null)), pages: 1 };
+    while (all.next && all.pages < search.pages) {
+      const page = await readPage(search, meant, all.next);
+      all = { ...all, ...page, next: page.next, found: [...all.found, ...page.found], pages: all.pages + 1 };
+    }
+    const now = store.state.search;
+    // The user may have asked for something else, or for more.
+    if (now?.asked !== search.asked || now.status !== 'done' || now.pages !== search.pages) return;
+    store.dispatch({ type: 'search_understood', meant });
+    store.dispatch({ type: 'search_loaded', asked: search.asked, first: true, ...all });
+  }
+
+  async function understand({ text, plain }) {
+    while (/\bin[:：]/i.test(text) && store.state.nextRooms && store.state.connection.state === 'online')
+      await loadRooms(false);
+    if (plain === 'all') return {};
+    return readWords(plain === 'minus' ? withoutMinus(text) : text, store.state, call);
+  }
+
+  async function readPage(search, meant, next) {
+    const { problem, without = [] } = meant;
+    if (problem) return { found: [], problem };
+    const question = { ...search, ...meant };
+    const fields = {
+      // A typed room, or exclusions alone, ask for every message.
+      ...(searchFields(question) ?? (question.room ? { room: question.room } : { after_ms: 0 })),
+      limit: without.length > 0 ? PAGE_WITH_EXCLUSIONS : PAGE,
+      // The cursor keeps `other_forms` for the next pages.
+      ...(next ? { next } : { other_forms: true }),
+    };
+    const page = await call('search', fields);
+    page.found = page.found.filter(({ event }) => !without.some((filters) => matches(event, filters)));
+    const events = page.found.map(({ event }) => event);
+    const unknown = new Set(events.map(({ room }) => room).filter((room) => !store.state.rooms.has(room)));
+    await Promise.all([...unknown].map((room) => loadRoom(room).catch(() => {})));
+    for (const user of events.flatMap(({ user, mentions }) => [user, ...(mentions?.users ?? [])])) requestName(user);
+    return page;
+  }
+
+  return { change, more, refresh, again: () => more() || change({}, { now: true }) };
 }

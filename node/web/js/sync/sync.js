@@ -17,7 +17,17 @@ const MEMBERS_PAGE = 200;
 /** The page asks for the presence of the peer in this many direct rooms at the top of the list. */
 const PEERS_LOADED = 20;
 const RETRY_MS = 1_500;
-const MEMBERSHIP = new Set(['joined', 'left', 'kicked', 'invited', 'role', 'named', 'banned', 'muted', 'unmuted']);
+export const MEMBERSHIP = new Set([
+  'joined',
+  'left',
+  'kicked',
+  'invited',
+  'role',
+  'named',
+  'banned',
+  'muted',
+  'unmuted',
+]);
 
 /**
  * `sees(part)` tells whether somebody sees the open 'room' or 'thread' now. `userCall` reads what the next connection
@@ -50,7 +60,12 @@ export function createSync(
   const ifOverloaded = (reread) => (error) => error.name === 'overloaded' && reread.schedule(error.retryAfterMs);
   const onStale = () => rereads.rooms.schedule();
   const markCall = (operation, fields) => (waitsForConnection(operation) ? userCall : call)(operation, fields);
-  const readMarks = createReadMarks(store, markCall, { isOutdated: () => outdated, sees, onStale });
+  const readMarks = createReadMarks(store, markCall, {
+    isOutdated: () => outdated,
+    sees,
+    onStale,
+    onUnlisted: loadMissedRoom,
+  });
   const requestName = createNameLoader(store, call);
   const overtaking = createOvertaking();
   /** Of `[room, isAdded]`. */
@@ -260,6 +275,12 @@ export function createSync(
   async function loadMembers(room, more = false) {
     const next = more ? { next: store.state.members.get(room)?.next } : {};
     const answer = await (more ? userCall : call)('members', { room, limit: MEMBERS_PAGE, ...next });
+    // An open panel keeps the pages that its user has asked for.
+    const shown = !more && store.state.peopleShown && room === store.state.open && store.state.members.get(room);
+    while (answer.next && answer.members.length + MEMBERS_PAGE / 2 < shown?.list?.length) {
+      const page = await call('members', { room, limit: MEMBERS_PAGE, next: answer.next });
+      Object.assign(answer, page, { members: [...answer.members, ...page.members], next: page.next });
+    }
     store.dispatch({ type: 'members_loaded', room, first: !more, ...answer });
     if (room === store.state.open && (!more || answer.stale)) rereads.members.after(answer);
   }

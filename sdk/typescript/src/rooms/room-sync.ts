@@ -166,12 +166,11 @@ export class RoomSync {
       this.#counter.forget();
       await this.#readRooms();
     } else {
-      // Another device may have read meanwhile. The totals stay equal if it has also marked as much as unread, so they
-      // are trusted only if there was nothing to read, or if the list takes several requests.
+      // Another device may have read meanwhile. The totals save no request where one page must be read anyway.
       const rooms = this.rooms.list();
-      const trustsTotals = rooms.length > ROOMS_PAGE || rooms.every(({ my }) => !my?.unread);
+      const readsList = rooms.length <= ROOMS_PAGE && rooms.some(({ my }) => my?.unread);
       // Where this fails, the next connection brings the numbers.
-      await this.#counter.recountAll(trustsTotals ? 'if totals differ' : 'always').catch(reportBug);
+      await this.#counter.recountAll(readsList ? 'always' : 'after a break').catch(reportBug);
     }
     this.#wasReady = true;
     this.#readBlocks().catch(reportBug);

@@ -91,6 +91,8 @@ export interface UnreadCounterOptions {
   onCounts(room: string, counts: ReadMark): void;
   /** A response was stale or partial, so the list of rooms must be read again. */
   onStale?(): void;
+  /** A recount has met unread messages in a room that is not loaded. */
+  onUnlisted?(room: string): void;
 }
 
 interface RoomCounter {
@@ -170,23 +172,30 @@ export class UnreadCounter {
     this.#options.onCounts(event.room, room.counts);
   }
 
-  /** Counts all known rooms again: after a block, or if the server's totals are others, as they may be after a break. */
-  async recountAll(when: 'always' | 'if totals differ'): Promise<void> {
-    const { call } = this.#options;
-    if (when === 'if totals differ') {
-      const totals = await call('unread', {});
-      // Totals that lack a shard prove nothing, whether they differ or not.
-      if (totals.stale) return this.#options.onStale?.();
-      const sum = (name: 'unread' | 'mentions') =>
-        [...this.#rooms.values()].reduce((all, { counts }) => all + counts[name], 0);
-      if (totals.unread === sum('unread') && totals.mentions === sum('mentions')) return;
-    }
-    const left = new Set(this.#rooms.keys());
+  /**
+   * Counts the rooms again: all of them after a block, and after a break as many as it takes to be sure. Equal totals
+   * alone prove nothing, since another device may have read one room and marked another as unread. They do if the
+   * rooms that had unread messages are right as well.
+   */
+  async recountAll(when: 'always' | 'after a break'): Promise<void> {
+    const { call, onStale, onUnlisted } = this.#options;
+    const totals = when === 'always' ? null : await call('unread', {});
+    // Totals that lack a shard prove nothing, whether they differ or not.
+    if (totals?.stale) return onStale?.();
+    const sum = (name: 'unread' | 'mentions') =>
+      [...this.#rooms.values()].reduce((all, { counts }) => all + counts[name], 0);
+    const differs = () => totals !== null && (totals.unread !== sum('unread') || totals.mentions !== sum('mentions'));
+    const doubted = [...this.#rooms].filter(([, { counts }]) => totals === null || counts.unread > 0);
+    const left = new Set(doubted.map(([id]) => id));
     let next: string | null | undefined;
-    while (left.size > 0 && next !== null) {
+    while ((left.size > 0 || differs()) && next !== null) {
       const page = await call('rooms', { limit: ROOMS_PAGE, ...(next && { next }) });
-      for (const room of page.rooms) if (left.delete(room.room) && this.#rooms.has(room.room)) this.loaded(room);
-      if (page.stale) this.#options.onStale?.();
+      for (const room of page.rooms) {
+        left.delete(room.room);
+        if (this.#rooms.has(room.room)) this.loaded(room);
+        else if (room.my?.state === 'joined' && room.my.unread > 0) onUnlisted?.(room.room);
+      }
+      if (page.stale) onStale?.();
       next = page.next ?? null;
     }
   }

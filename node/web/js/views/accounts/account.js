@@ -44,7 +44,7 @@ const SECTIONS = {
     devicesSection(app),
     linkedSection(app),
     historySection(app),
-    ...(app.store.state.me?.without_password ? [] : loginSections(app)),
+    ...(app.store.state.me?.without_password ? [] : [passwordSection(app), factorSection(app), mailSection(app)]),
     botsSection(app),
   ],
 };
@@ -81,11 +81,6 @@ function accountView(app, close, section) {
       button('log-out', 'leave', 'account.logOut', logOut, 'danger'),
     ),
   ];
-}
-
-function loginSections(app) {
-  const mail = mailSection(app);
-  return [passwordSection(app, () => mail.dispatchEvent(new Event('reload'))), factorSection(app), mail];
 }
 
 function languageSection(app, close) {

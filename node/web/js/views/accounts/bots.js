@@ -16,6 +16,7 @@ const SCOPES = ['read', 'send', 'rooms'];
 export function botsSection(app) {
   const mayCreate = allows(app.store.state, 'create_bots');
   const list = pagedList({
+    app,
     async load() {
       const { bots } = await app.call('bots');
       // Bots that are there can still be managed.
@@ -78,6 +79,7 @@ function createDialog(app, then) {
 function tokensDialog(app, bot) {
   openDialog(t('bots.tokensOf', { bot }), () => {
     const list = pagedList({
+      app,
       load: () => app.call('bot_tokens', { bot }).then(({ tokens }) => ({ rows: tokens, next: null })),
       row: (token, reload) => tokenRow(app, bot, token, reload),
     });

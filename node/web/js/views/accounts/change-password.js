@@ -17,7 +17,7 @@ import { sectionButton } from './security-section.js';
 /**
  * @param {Call} call
  * @param {Profile | null} me
- * @param {() => void} done
+ * @param {() => void} [done]
  */
 function passwordForm(call, me, done) {
   const label = t(me?.must_change_password ? 'password.given' : 'account.oldPassword');
@@ -38,21 +38,18 @@ function passwordForm(call, me, done) {
       const request = call('change_password', { old_password, new_password });
       if ((await unlessRefused(request, { password: old })) === null) return;
       el.reset();
-      done();
+      done?.();
       toast(t('account.passwordChanged'));
     },
   });
 }
 
-/**
- * @param {App} app
- * @param {() => void} changed
- */
-export const passwordSection = (app, changed) =>
+/** @param {App} app */
+export const passwordSection = (app) =>
   h(
     'section',
     {},
-    h('details', {}, h('summary', {}, t('account.password')), passwordForm(app.call, app.store.state.me, changed)),
+    h('details', {}, h('summary', {}, t('account.password')), passwordForm(app.call, app.store.state.me)),
     h('div', {}, forgotButton()),
   );
 

@@ -2,16 +2,22 @@
 
 import { h } from '../../dom.js';
 import { fullTime, shortTime, t } from '../../i18n/index.js';
+import { WITH_INBOX } from '../shared/follow.js';
 import { drawLate } from '../shared/late.js';
 import { revokeButton } from './log-out.js';
 
 export function devicesSection(app) {
   const el = h('section');
-  const load = drawLate(el, async () => {
-    const { sessions } = await app.call('sessions');
-    sessions.sort((a, b) => b.current - a.current || b.online - a.online || b.seen_ms - a.seen_ms);
-    return [h('h3', {}, t('account.sessions')), h('ul', { class: 'sessions' }, sessions.map(row))];
-  });
+  const load = drawLate(
+    el,
+    async () => {
+      const { sessions } = await app.call('sessions');
+      sessions.sort((a, b) => b.current - a.current || b.online - a.online || b.seen_ms - a.seen_ms);
+      return [h('h3', {}, t('account.sessions')), h('ul', { class: 'sessions' }, sessions.map(row))];
+    },
+    app,
+    WITH_INBOX,
+  );
   const row = ({ session, device, created_ms, seen_ms, online, current, expired, secret_key }) =>
     h(
       'li',

@@ -45,7 +45,15 @@ async function seesInvitations(app) {
 function invitationsDialog(app, welcome) {
   openDialog(t('invitations.title'), () => {
     const list = pagedList({
-      load: async () => ({ rows: (await app.call('sign_up_invitations')).invitations, next: null }),
+      app,
+      async load(_, isAsked) {
+        // When the proof has expired, the list stays as it is.
+        const asBefore = (error) => (needsProof(error) ? { invitations: list.values() } : Promise.reject(error));
+        const read = isAsked
+          ? app.call('sign_up_invitations')
+          : app.callWithoutProof('sign_up_invitations').catch(asBefore);
+        return { rows: (await read).invitations };
+      },
       row: (invitation, reload) => invitationRow(app, invitation, reload),
     });
     return [welcome, list.el, localLinkNote(), inviteForm(app, list)].filter(Boolean);

@@ -29,14 +29,14 @@ export function addressField(hint) {
 export function mailSection(app) {
   /** The address that was shown last. A new password may remove it. */
   let shown = '';
-  return loadedSection('mail', t('mail.title'), async (reload) => {
+  return loadedSection(app, 'mail', t('mail.title'), async (reload) => {
     /** @type {[ResponseOf<'sign_up_policy'>, ResponseOf<'mail'>]} */
     const [{ mail: sends }, { address, confirmed, pending }] = await Promise.all([
       signUpPolicy(null),
       app.call('mail'),
     ]);
     const ended = !address && shown;
-    shown = address ?? '';
+    shown = address || shown;
     // An address from the time when the server sent mail can still be removed.
     if (!sends && !address) return null;
     const remove = () =>

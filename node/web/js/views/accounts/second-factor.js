@@ -16,7 +16,7 @@ import { loadedSection, sectionButton } from './security-section.js';
 
 /** @param {App} app */
 export const factorSection = (app) =>
-  loadedSection('second-factor', t('factor.title'), async (reload) => {
+  loadedSection(app, 'second-factor', t('factor.title'), async (reload) => {
     const { enabled, required, available, recovery_codes_left: n } = await app.call('second_factor');
     if (!enabled && !available) return null;
     // One name for both, so that the focus returns to the button that takes the place of the other.

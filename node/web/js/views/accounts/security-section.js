@@ -5,22 +5,25 @@ import { h } from '../../dom.js';
 import { MadangError } from '../../sdk.js';
 import { drawLate } from '../shared/late.js';
 
-/** @import { Child } from '../../types.js' */
+/** @import { App, Child } from '../../types.js' */
 
 /**
- * It is hidden while `load` resolves with null, and on a node that does not have its operations yet. The event `reload`
- * loads it again.
+ * It is hidden while `load` resolves with null, and on a node that does not have its operations yet.
+ * @param {App} app
  * @param {string} name
  * @param {string} title
  * @param {(reload: () => Promise<void>) => Promise<{ text: string, buttons: Child[] } | null>} load
  */
-export function loadedSection(name, title, load) {
+export function loadedSection(app, name, title, load) {
   const el = h('section', { class: 'security', hidden: true, 'aria-live': 'polite', data: { section: name } });
-  const reload = drawLate(el, async (again) => {
-    const shown = await load(again).catch((error) => (isUnknown(error) ? null : Promise.reject(error)));
-    return shown && [h('h3', {}, title), h('p', {}, shown.text), h('div', { class: 'staff-links' }, shown.buttons)];
-  });
-  el.addEventListener('reload', reload);
+  drawLate(
+    el,
+    async (again) => {
+      const shown = await load(again).catch((error) => (isUnknown(error) ? null : Promise.reject(error)));
+      return shown && [h('h3', {}, title), h('p', {}, shown.text), h('div', { class: 'staff-links' }, shown.buttons)];
+    },
+    app,
+  );
   return el;
 }
 

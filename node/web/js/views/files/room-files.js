@@ -4,8 +4,9 @@ import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/without-blocked.js';
 import { v, vIconButton } from '../../vdom.js';
+import { byEvent, INDEX_LAG_MS } from '../shared/follow.js';
+import { pagedList } from '../shared/paged-list.js';
 import { openRoomPanel } from '../shared/panel.js';
-import { messageList } from '../shared/removed.js';
 import { tabsView } from '../shared/tabs.js';
 import { messageFile } from './message-file.js';
 import { pictureView } from './picture.js';
@@ -27,18 +28,18 @@ export function roomFilesPanel(app, room) {
 }
 
 function filesList(app, room, has, leave) {
-  /** The pictures so far, oldest first, for the viewer. */
-  const pictures = [];
-  return messageList(app, {
+  const list = pagedList({
+    app,
     scrolls: true,
+    messagesOf: (event) => [event],
+    isChangedBy: byEvent((event) => event.room === room && event.content?.file),
+    lag_ms: INDEX_LAG_MS,
     none: t('files.none'),
     async load(next) {
       const page = await app.call('search', { room, has, limit: PAGE, ...(next && { next }) });
       const events = page.found
         .map(({ event }) => ({ room, ...event }))
         .filter((event) => !isFolded(app.store.state, event));
-      if (next === null) pictures.length = 0;
-      pictures.unshift(...events.toReversed());
       for (const { user } of events) app.sync.requestName(user);
       return { rows: events, next: page.next };
     },
@@ -48,7 +49,7 @@ function filesList(app, room, has, leave) {
         app.showMessage(room, event.seq);
       };
       if (has === 'image') {
-        const open = () => openViewer(app, [...pictures], event.seq, { left: leave });
+        const open = () => openViewer(app, list.values().toReversed(), event.seq, { left: leave });
         return v(
           'li',
           { key: event.seq, 'data-seq': event.seq },
@@ -63,6 +64,7 @@ function filesList(app, room, has, leave) {
       );
     },
   });
+  return list.el;
 }
 
 const about = ({ store }, { user, at_ms }) => `${store.state.names.get(user) ?? `@${user}`}, ${shortTime(at_ms)}`;

@@ -4,14 +4,11 @@ import { t } from '../../i18n/index.js';
 import { briefAuthorName } from '../../state/profiles.js';
 import { followedThread, unreadInThread } from '../../state/rooms.js';
 import { v } from '../../vdom.js';
+import { byEvent } from '../shared/follow.js';
 import { pagedList } from '../shared/paged-list.js';
 import { openPanel } from '../shared/panel.js';
-import { onRemovals } from '../shared/removed.js';
 import { previewText } from './message-content.js';
 import { loadRoomsOf, messageLink, roomTitle } from './message-link.js';
-
-/** A burst of replies loads the list once. */
-const RELOAD_MS = 400;
 
 export function threadsPanel(app) {
   async function load(next) {
@@ -23,45 +20,28 @@ export function threadsPanel(app) {
 
   openPanel('threads', t('threads.title'), (leave) => {
     const row = (thread) => threadRow(app, thread, leave);
-    const inputs = (state, threads) => threads.map(({ root }) => unreadInThread(state, root.room, root.seq));
-    const list = pagedList({ app, inputs, load, row, none: t('threads.none') });
-    keepCurrent(app, list);
-    return list.el;
+    const messagesOf = ({ root, last }) => [root, last].filter(({ deleted }) => !deleted);
+    return pagedList({ app, load, row, messagesOf, isChangedBy: changesThreads(app.store), none: t('threads.none') })
+      .el;
   });
 }
 
-/** Rows keep their place when they are read. A new reply, words that are gone, and a change of what is followed load the list again. */
-function keepCurrent(app, { el, reload, drop, values }) {
-  let isDue = false;
-  function reloadSoon() {
-    if (isDue) return;
-    isDue = true;
-    setTimeout(() => {
-      isDue = false;
-      if (el.isConnected) void reload();
-    }, RELOAD_MS);
-  }
-  onRemovals(app, el, (isGone) => {
-    const isOutdated = ({ root, last }) => [root, last].some((message) => !message.deleted && isGone(message));
-    if (!values().some(isOutdated)) return;
-    drop(isOutdated);
-    reloadSoon();
-  });
-  let { rooms } = app.store.state;
-  const stop = app.store.subscribe((state, { type, event }) => {
-    if (!el.isConnected) return stop();
-    const isFollowed = type === 'event_heard' && followedThread(state.rooms.get(event.room)?.my, event.thread);
-    const followsOthers = type === 'read_moved' && (followsMore(rooms, state.rooms) || followsMore(state.rooms, rooms));
-    if (isFollowed || followsOthers) reloadSoon();
-    rooms = state.rooms;
-  });
+/** Rows keep their place when they are read. A reply and a change of what is followed load the list again. */
+function changesThreads(store) {
+  const isReply = byEvent(({ room, thread }) => followedThread(store.state.rooms.get(room)?.my, thread));
+  let followed = followedIn(store.state);
+  return (input) => {
+    const before = followed;
+    if (input.type === 'read_moved') followed = followedIn(store.state);
+    return followed !== before || isReply(input);
+  };
 }
 
-const followsMore = (before, now) =>
-  [...now].some(([id, room]) => {
-    const known = before.get(id);
-    return room !== known && room.my?.threads?.some(({ thread }) => !followedThread(known?.my, thread));
-  });
+const followedIn = ({ rooms }) =>
+  [...rooms.values()]
+    .flatMap(({ room, my }) => my?.threads?.map(({ thread }) => `${room}/${thread}`) ?? [])
+    .sort()
+    .join();
 
 function threadRow(app, { root, last }, leave) {
   const { state } = app.store;

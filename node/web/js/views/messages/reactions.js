@@ -4,13 +4,19 @@ import { t } from '../../i18n/index.js';
 import { notByBlocked } from '../../state/blocked.js';
 import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
+import { byTarget } from '../shared/follow.js';
 import { pagedList } from '../shared/paged-list.js';
 import { closingWith } from '../shared/removed.js';
 
 export function reactionsDialog(app, room, seq) {
   const row = ({ emoji, user }) => {
     app.sync.requestName(user);
-    return v('li', {}, v('span', { class: 'emoji' }, emoji), v('span', {}, app.store.state.names.get(user) ?? user));
+    return v(
+      'li',
+      { key: `${user} ${emoji}` },
+      v('span', { class: 'emoji' }, emoji),
+      v('span', {}, app.store.state.names.get(user) ?? user),
+    );
   };
   openDialog(t('message.whoReacted'), () =>
     closingWith(
@@ -23,6 +29,7 @@ export function reactionsDialog(app, room, seq) {
             .call('reactions', { room, seq, ...(next && { next }) })
             .then((page) => ({ rows: page.reactions.filter(notByBlocked(app.store.state)), next: page.next })),
         row,
+        isChangedBy: byTarget({ room, seq }),
       }).el,
     ),
   );

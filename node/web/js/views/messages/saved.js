@@ -25,48 +25,25 @@ export function savedPanel(app) {
   openPanel('saved', t('saved.title'), (leave) => [selfChatButton(app, leave), savedList(app, leave)], 'saved');
 }
 
-function savedList(app, leave) {
-  const list = pagedList({
+const savedList = (app, leave) =>
+  pagedList({
     app,
     load: (next) => loadPage(app, next),
     row: (entry) => entryRow(app, entry, leave),
-    isShown: (entry) => entry.message === undefined || !isRemoved(app.store.state, entry),
+    messagesOf: (entry) => (entry.message ? [entry] : []),
+    isShown: (entry) => app.store.state.saved === null || isSaved(app.store.state, entry),
+    isChangedBy: ({ type }) => type === 'saved_heard',
     none: t('saved.none'),
-  });
-  const stopHearing = app.store.subscribe((state, { type, event }) => {
-    if (type !== 'event_heard' || event.kind !== 'edited') return;
-    if (!list.el.isConnected) stopHearing();
-    else if (isSaved(state, { room: event.room, seq: event.target })) void list.reload();
-  });
-  let seen = app.store.state;
-  const stop = app.store.onPaint((state) => {
-    if (!list.el.isConnected) return stop();
-    const before = seen;
-    seen = state;
-    if (['saved', 'removals', 'waiting'].every((part) => state[part] === before[part])) return;
-    let isOutdated = [...(state.saved ?? [])].some((key) => !before.saved?.has(key));
-    // The server may have refused to take one out.
-    isOutdated ||= before.waiting.some((change) => !isSaved(before, change) && isSaved(state, change));
-    // Words go at once. The line that says so comes with the next answer.
-    list.drop((entry) => {
-      const hasGone = entry.message !== undefined && isRemoved(state, entry);
-      isOutdated ||= hasGone;
-      return hasGone || !isSaved(state, entry);
-    });
-    if (isOutdated) void list.reload();
-  });
-  return list.el;
-}
+  }).el;
 
 async function loadPage(app, next) {
-  const { store } = app;
-  const asked = store.state.saved;
   const page = await app.call('saved_messages', { ...(next && { next }) });
   const messages = page.saved.flatMap(({ message }) => message ?? []);
   await loadRoomsOf(app, messages);
-  // The list may change, and a message go, while its page is on the way.
-  if (store.state.saved !== asked) return loadPage(app, next);
-  const rows = page.saved.map((entry) => (isRemoved(store.state, entry) ? { ...entry, message: undefined } : entry));
+  // A message may go while its page is on the way.
+  const rows = page.saved.map((entry) =>
+    isRemoved(app.store.state, entry) ? { ...entry, message: undefined } : entry,
+  );
   return { ...page, rows };
 }
 

@@ -387,7 +387,9 @@ export function timelineView(app, room, thread) {
 
   function destroy() {
     const isAway = positioned && windowOf(store.state, place)?.following === false;
-    store.dispatch({ type: 'place_left', place, position: (isAway && anchor.positions()[0]) || null });
+    const row = isAway && anchor.positions()[0];
+    const position = row ? { ...row, readSeq: app.sync.readMarks.readSeq(place) } : null;
+    store.dispatch({ type: 'place_left', place, position });
     resized.disconnect();
     removeEventListener('sight-changed', noteSight);
     stopLayout();

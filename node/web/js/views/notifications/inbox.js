@@ -12,10 +12,10 @@ import { previewText } from '../messages/message-content.js';
 import { loadRoomsOf, messageItem, roomTitle } from '../messages/message-link.js';
 import { contactsDialog } from '../people/contacts.js';
 import { vPersonAvatar } from '../people/person-avatar.js';
+import { byEvent } from '../shared/follow.js';
 import { actionButton } from '../shared/form.js';
 import { pagedList } from '../shared/paged-list.js';
 import { openPanel } from '../shared/panel.js';
-import { messageList } from '../shared/removed.js';
 import { toast } from '../shared/toast.js';
 import { reportQueueDialog } from '../staff/reports.js';
 import { pauseButton } from './pause.js';
@@ -92,7 +92,13 @@ async function loadNames(app, rows) {
 }
 
 function mentionList(app, leave) {
-  return messageList(app, {
+  const isNamed = ({ mentions }) => mentions?.room || mentions?.users?.includes(app.store.state.me?.user);
+  const isMention = byEvent(isNamed);
+  return pagedList({
+    app,
+    messagesOf: (event) => [event],
+    // The inbox also tells of rooms whose events are not pushed.
+    isChangedBy: (input) => isMention(input) || input.type === 'inbox_changed',
     async load(next) {
       const page = await app.call('mentions', { ...(next && { next }) });
       await loadNames(app, page.mentions);
@@ -100,7 +106,7 @@ function mentionList(app, leave) {
     },
     row: (event) => messageItem(app, event, leave),
     none: t('mentions.none'),
-  });
+  }).el;
 }
 
 /** An entry shows the message that has its reason, also if newer ones have followed. */
@@ -108,9 +114,9 @@ function withItsReason({ reason_message: message, ...entry }) {
   return message ? { ...entry, message, user: message.user, seq: message.seq } : entry;
 }
 
-/** The entries for which `isWanted(entry)` holds. It follows what changes while it is open. */
+/** The entries for which `isWanted(entry)` holds. */
 function entryList(app, leave, isWanted) {
-  const { el, reload, values, loaded } = pagedList({
+  const { el, values } = pagedList({
     app,
     async load() {
       const rows = (await allEntries(app.call)).filter(isWanted).map(withItsReason);
@@ -118,27 +124,10 @@ function entryList(app, leave, isWanted) {
       return { rows };
     },
     row: (entry) => v('li', { key: entry.tag }, entryButton(app, entry, leave)),
+    messagesOf: ({ message }) => (message && !message.deleted ? [message] : []),
+    isChangedBy: ({ type, room }) =>
+      type === 'inbox_changed' || (type === 'room_removed' && values().some((entry) => entry.room === room)),
     none: t('inbox.none'),
-  });
-  let loading = loaded;
-  let isDue = false;
-
-  /** The server says nothing of entries that are read, or whose words have changed. */
-  const changes = ({ type, event, room }) =>
-    type === 'inbox_changed' ||
-    (type === 'room_removed' && values().some((entry) => entry.room === room)) ||
-    (type === 'event_heard' &&
-      values().some(
-        ({ message }) => message?.room === event.room && (message.seq === event.target || event.kind === 'expired'),
-      ));
-  const stop = app.store.subscribe((_, input) => {
-    if (!el.isConnected) return stop();
-    if (isDue || !changes(input)) return;
-    isDue = true;
-    loading = loading.then(() => {
-      isDue = false;
-      return reload();
-    });
   });
   return el;
 }

@@ -3,9 +3,10 @@
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { contactLists } from '../../state/contacts.js';
-import { presenceOf } from '../../state/presence.js';
+import { presenceOf, presenceText } from '../../state/presence.js';
 import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
+import { follow } from '../shared/follow.js';
 import { drawList, headedRows, steady, whileShown } from '../shared/live-list.js';
 import { partialNote } from '../shared/partial-note.js';
 import { personActions } from './person-actions.js';
@@ -24,8 +25,13 @@ export function contactsDialog(app) {
       drawList(contactList(app, state, close), lists);
     }
 
-    whileShown(app, lists, ({ contacts, blocks, names, presence }) => [contacts, blocks, names, presence], draw);
-    readAll(app).catch(() => {});
+    whileShown(
+      app,
+      lists,
+      ({ contacts, blocks, names, presence, connection }) => [contacts, blocks, names, presence, connection],
+      draw,
+    );
+    void follow(app, lists, () => readAll(app), { polls: false })();
     return [search.el, partial.el, lists];
   });
 }
@@ -61,7 +67,8 @@ function contactRow(app, state, user, close) {
   app.sync.requestName(user);
   const name = state.names.get(user) ?? user;
   const presence = presenceOf(state, user);
-  const about = state.contacts.get(user)?.state === 'contact' ? `@${user} · ${t(`presence.${presence}`)}` : undefined;
+  const words = state.contacts.get(user)?.state === 'contact' && presenceText(state, user);
+  const about = words ? `@${user} · ${words}` : undefined;
   return personRow(app, { user, name, presence, about }, contactButtons(app, user, close));
 }
 

@@ -18,8 +18,9 @@ export function directoryPanel(app) {
       const buttons = (user) => rowButtons(app, user, leave);
       const search = userSearch(app, buttons);
       const all = pagedList({
+        app,
         load: (next) => load(app, next),
-        row: ({ user, display_name }) => personRow(app, { user, name: display_name }, buttons(user)),
+        row: ({ user }) => personRow(app, { user, name: app.store.state.names.get(user) }, buttons(user)),
         scrolls: true,
       });
       // A phone's keyboard would cover the list.

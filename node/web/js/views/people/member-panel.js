@@ -5,12 +5,15 @@ import { t } from '../../i18n/index.js';
 import { membersByPresence } from '../../state/people.js';
 import { allows, isMuted, may, mayActOn, mayWriteTo, ROLES, rankOf } from '../../state/permissions.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
+import { RECEIPTS_MEMBERS_MAX } from '../../sync/receipts.js';
+import { MEMBERSHIP } from '../../sync/sync.js';
 import { v, vIcon } from '../../vdom.js';
 import { sanctionDialog } from '../rooms/bans.js';
 import { inviteDialog, offersInvite } from '../rooms/invite.js';
 import { confirmLeaving, hideRoom, mustHandOver } from '../rooms/leave.js';
 import { openDirectRoom } from '../rooms/new-room.js';
 import { confirmDialog } from '../shared/dialog.js';
+import { byEvent, follow } from '../shared/follow.js';
 import { drawList, headedRows, onChange, steady, vButton } from '../shared/live-list.js';
 import { partialNote } from '../shared/partial-note.js';
 import { confirmHandOver, handOverDialog } from './hand-over.js';
@@ -29,6 +32,12 @@ export function peopleView(app, id, close) {
     h('header', { class: 'panel-head' }, h('h2', {}, t('people.title')), closeButton),
     h('div', { class: 'people-scroll' }, about, partial.el, lists, foot),
   );
+  // Of a small room, sync/sync.js keeps the members current.
+  const isLarge = () => app.store.state.rooms.get(id)?.members > RECEIPTS_MEMBERS_MAX;
+  const changesMembers = byEvent(({ room, kind }) => room === id && MEMBERSHIP.has(kind) && isLarge());
+  follow(app, lists, async () => isLarge() && app.sync.loadMembers(id), {
+    isChangedBy: (input) => changesMembers(input) || (input.type === 'size_heard' && input.room === id && isLarge()),
+  });
   let expanded = null;
   const update = onChange(({ rooms, members, presence, names, me }) => {
     const room = rooms.get(id);

@@ -3,11 +3,12 @@
 
 import { h } from '../../dom.js';
 import { dateText, t } from '../../i18n/index.js';
-import { presenceOf, statusOf } from '../../state/presence.js';
+import { presenceOf, presenceText, statusOf } from '../../state/presence.js';
 import { SYSTEM, systemName } from '../../state/profiles.js';
 import { Hosted, v, vIconButton } from '../../vdom.js';
 import { offersSecretRooms, secretButton, secretChatDialog } from '../rooms/new-room.js';
 import { openDialog } from '../shared/dialog.js';
+import { follow } from '../shared/follow.js';
 import { drawList, whileShown } from '../shared/live-list.js';
 import { personActions } from './person-actions.js';
 import { vPersonAvatar } from './person-avatar.js';
@@ -23,13 +24,18 @@ export function personDialog(app, user, closeAll = () => {}) {
     };
     let profile = null;
     const draw = (state) => drawList(content(app, user, { state, profile, leave }), el);
-    whileShown(app, el, ({ names, presence, contacts, blocks }) => [names, presence, contacts, blocks], draw);
-    read(app, user)
-      .then((answer) => {
-        profile = answer;
-        draw(app.store.state);
-      })
-      .catch(() => {});
+    whileShown(
+      app,
+      el,
+      ({ names, presence, contacts, blocks, connection }) => [names, presence, contacts, blocks, connection],
+      draw,
+    );
+    const load = async () => {
+      profile = await read(app, user);
+      draw(app.store.state);
+    };
+    // The presence of a stranger is not pushed.
+    void follow(app, el, load, {})();
     return el;
   });
 }
@@ -37,7 +43,8 @@ export function personDialog(app, user, closeAll = () => {}) {
 async function read(app, user) {
   const [profile, presences] = await Promise.all([
     app.call('profile', { user }),
-    app.call('presence', { users: [user] }),
+    // `call` would take it for a change.
+    app.callWithoutProof('presence', { users: [user] }),
   ]);
   app.store.dispatch({ type: 'names_loaded', profiles: [profile] });
   app.store.dispatch({ type: 'presences_loaded', ...presences });
@@ -66,7 +73,7 @@ function content(app, user, { state, profile, leave }) {
         {},
         v('strong', { dir: 'auto' }, name, own && ` (${t('room.you')})`),
         v('span', { class: 'person-id' }, `@${user}`),
-        v('small', {}, [t(`presence.${here}`), status].filter(Boolean).join(' · ')),
+        v('small', {}, [presenceText(state, user), status].filter(Boolean).join(' · ') || '\u00a0'),
         // The line has its place before the profile is there.
         v('small', {}, origin(profile) || '\u00a0'),
       ),

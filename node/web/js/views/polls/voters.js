@@ -4,6 +4,7 @@ import { t } from '../../i18n/index.js';
 import { notByBlocked } from '../../state/blocked.js';
 import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
+import { byTarget } from '../shared/follow.js';
 import { pagedList } from '../shared/paged-list.js';
 import { closingWith } from '../shared/removed.js';
 
@@ -27,6 +28,6 @@ export function votersDialog(app, { room, seq, content }) {
     const page = await app.call('poll_votes', { room, seq, ...(next && { next }) });
     return { rows: page.votes.filter(notByBlocked(app.store.state)), next: page.next };
   };
-  const { el } = pagedList({ app, load, row });
+  const { el } = pagedList({ app, load, row, isChangedBy: byTarget({ room, seq }) });
   openDialog(t('poll.whoVoted'), () => closingWith(app, { room, seq }, el));
 }

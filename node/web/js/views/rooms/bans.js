@@ -7,12 +7,17 @@ import { v } from '../../vdom.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { openDialog } from '../shared/dialog.js';
 import { SPANS, untilText } from '../shared/durations.js';
+import { byKinds } from '../shared/follow.js';
 import { choice, field, form, selectField } from '../shared/form.js';
 import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 
 export function bansSection(app, room) {
   const list = pagedList({
+    app,
+    isChangedBy: byKinds(room, 'banned', 'unbanned'),
+    // A ban ends without an event.
+    polls: true,
     load: (next) => app.call('bans', { room, ...(next && { next }) }).then((page) => ({ ...page, rows: page.bans })),
     row: ({ user, display_name, until_ms, reason }, reload) =>
       v(

@@ -13,7 +13,7 @@ export const defaultRoomText = ({ paused, by }) => t(`everybody.${paused ?? 'on'
 /** It appears if the user is an admin of the server, and the server has default rooms. */
 export function defaultRoomSection(app, room) {
   const el = h('section', { class: 'default-room', hidden: true });
-  const reload = drawLate(el, () => load().catch(() => null));
+  const reload = drawLate(el, () => load().catch((error) => (error.temporary ? Promise.reject(error) : null)), app);
 
   async function set(on) {
     try {

@@ -43,6 +43,7 @@ export function linkList(app, room, { isWatch, copy }) {
     toast,
   );
   const list = pagedList({
+    app,
     load: async () => {
       const { links } = await app
         .callWithoutProof('links', { room })

@@ -1,14 +1,13 @@
 // The dialog that lists open rooms to join.
 
-import { h, plainButton, searchInput } from '../../dom.js';
-import { errorText, t } from '../../i18n/index.js';
+import { plainButton, searchInput } from '../../dom.js';
+import { t } from '../../i18n/index.js';
 import { typedKeys } from '../../name-match.js';
 import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
-import { actionButton, selectField } from '../shared/form.js';
-import { drawList, vButton } from '../shared/live-list.js';
-import { partialNote } from '../shared/partial-note.js';
-import { toast } from '../shared/toast.js';
+import { selectField } from '../shared/form.js';
+import { vButton } from '../shared/live-list.js';
+import { pagedList } from '../shared/paged-list.js';
 import { joinLinkDialog } from './join-link.js';
 import { vRoomAvatar } from './room-avatar.js';
 
@@ -16,59 +15,32 @@ const ORDERS = ['title', 'busiest', 'largest'];
 
 export function browseDialog(app) {
   openDialog(t('rooms.browse'), (close) => {
-    const filter = searchInput(t('browse.filter'), { autofocus: true, class: 'search', oninput: draw });
+    const filter = searchInput(t('browse.filter'), { autofocus: true, class: 'search', oninput: () => list.draw() });
     const order = selectField(
       t('browse.order'),
       'order',
       ORDERS.map((name) => [name, t(`order.${name}`)]),
     );
-    order.input.addEventListener('change', reload);
-    const list = h('ul', { class: 'open-rooms', 'data-loading': true });
-    const note = h('p', { class: 'hint', role: 'status' }, t('room.loading'));
-    const more = actionButton(t('rooms.more'), () => load(next), { class: 'quiet', hidden: true }, toast);
-    const partial = partialNote({ retry: reload });
-    let rooms = [];
-    let next;
-    let isPartial = false;
-
-    async function load(from) {
-      const asked = order.input.value;
-      const fields = { limit: 100, ...(asked !== 'title' && { order: asked }), ...(from && { next: from }) };
-      const answer = await app.call('open_rooms', fields);
-      if (asked !== order.input.value) return;
-      // A room that has moved up or down may be on two pages.
-      const all = [...(from ? rooms : []), ...answer.rooms];
-      rooms = [...new Map(all.map((room) => [room.room, room])).values()];
-      isPartial = answer.partial === true || (isPartial && from !== null);
-      partial.show(isPartial);
-      next = answer.next;
-      more.hidden = !next;
-      draw();
-    }
-
-    function draw() {
-      const words = typedKeys(filter.value);
-      const found = rooms.filter((room) =>
-        [room.title, room.topic].some((text) => typedKeys(text ?? '').includes(words)),
-      );
-      note.textContent = found.length === 0 && !isPartial ? t('browse.none') : '';
-      const rows = found.map((room) => openRoomRow(app, room, close));
-      drawList(rows, list);
-    }
-
-    async function reload() {
-      await load(null).catch((error) => {
-        note.textContent = errorText(error);
-      });
-      list.removeAttribute('data-loading');
-    }
-
-    void reload();
+    const list = pagedList({
+      app,
+      look: 'open-rooms',
+      async load(next) {
+        const { value } = order.input;
+        const fields = { limit: 100, ...(value !== 'title' && { order: value }), ...(next && { next }) };
+        const page = await app.call('open_rooms', fields);
+        return { ...page, rows: page.rooms };
+      },
+      row: (room) => openRoomRow(app, room, close),
+      isShown: ({ title, topic }) =>
+        [title, topic].some((text) => typedKeys(text ?? '').includes(typedKeys(filter.value))),
+      none: t('browse.none'),
+    });
+    order.input.addEventListener('change', list.restart);
     const byLink = plainButton('join-link', t('links.join'), () => {
       close();
       joinLinkDialog(app);
     });
-    return [filter, order.el, partial.el, note, list, more, byLink];
+    return [filter, order.el, list.el, byLink];
   });
 }
 

@@ -5,7 +5,7 @@ import { host } from '../../host.js';
 import { t } from '../../i18n/index.js';
 import { inviterOf } from '../../state/contacts.js';
 import { isPreviewed } from '../../state/permissions.js';
-import { presenceOf, statusOf } from '../../state/presence.js';
+import { presenceOf, presenceText, statusOf } from '../../state/presence.js';
 import { isRoomStale, isSelfChat, roomName } from '../../state/rooms.js';
 import { render } from '../../vdom.js';
 import { dropZone, pastedFiles } from '../files/drop-zone.js';
@@ -177,8 +177,9 @@ export function roomView(app, id) {
     bell.update(state);
     stale.show(isRoomStale(state, id) && state.connection.state === 'online');
     const room = state.rooms.get(id);
-    if (drawn.room !== room || drawn.names !== state.names || drawn.presence !== state.presence) drawHead(state, room);
-    drawn = { room, names: state.names, presence: state.presence };
+    const inputs = { room, names: state.names, presence: state.presence, connection: state.connection };
+    if (Object.keys(inputs).some((name) => inputs[name] !== drawn[name])) drawHead(state, room);
+    drawn = inputs;
     const next = room === undefined ? 'loading' : (room.my?.state ?? 'outside');
     const by = inviterOf(state, id);
     if (next !== mode || isPreview !== isPreviewed(state, id)) show(next);
@@ -218,7 +219,7 @@ export function roomView(app, id) {
     title.textContent = name;
     titleButton.disabled = room.my?.state !== 'joined';
     if (titleButton.parentElement === null) heading.replaceChildren(titleButton);
-    subtitle.textContent = describe(state, room, here);
+    subtitle.textContent = describe(state, room);
     face.replaceChildren(room.peer ? peerButton(room, name, here) : roomAvatar(app, room, name, here));
     composer.setName(name);
   }
@@ -264,12 +265,12 @@ export function roomView(app, id) {
   return { el, update, seek, reveal: (seq) => timeline.show(seq), destroy };
 }
 
-function describe(state, room, here) {
+function describe(state, room) {
   if (isSelfChat(state, room)) return t('self.text');
   if (room.closed === 'deleted') return '';
   if (room.kind === 'direct' && room.members === 1) return t('room.peerLeft');
   if (room.kind === 'direct')
-    return [t(`presence.${here}`), room.peer && statusOf(state, room.peer.user, Date.now())]
+    return [presenceText(state, room.peer?.user), room.peer && statusOf(state, room.peer.user, Date.now())]
       .filter(Boolean)
       .join(' · ');
   return [

@@ -6,6 +6,7 @@ import { allows } from '../../state/permissions.js';
 import { v } from '../../vdom.js';
 import { createOnce } from '../shared/create-once.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
+import { byKinds } from '../shared/follow.js';
 import { field, form } from '../shared/form.js';
 import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
@@ -13,6 +14,7 @@ import { secretDialog } from '../shared/secret-dialog.js';
 
 export function webhooksSection(app, room) {
   const list = pagedList({
+    app,
     load: () => app.call('webhooks', { room }).then(({ webhooks }) => ({ rows: webhooks, next: null })),
     row: (webhook, reload) => webhookRow(app, room, webhook, reload),
   });
@@ -27,7 +29,11 @@ export function listenersDialog(app, room) {
   const load = () => app.call('listeners', { room }).then(({ listeners }) => ({ rows: listeners, next: null }));
   const row = ({ name, by }) =>
     v('li', {}, v('div', { class: 'grow' }, v('strong', { dir: 'auto' }, name), v('small', {}, ` @${by}`)));
-  openDialog(t('listeners.title'), () => pagedList({ load, row, none: t('listeners.none') }).el);
+  openDialog(
+    t('listeners.title'),
+    () =>
+      pagedList({ app, load, row, isChangedBy: byKinds(room, 'listening'), polls: true, none: t('listeners.none') }).el,
+  );
 }
 
 function webhookRow(app, room, { webhook, name, address, state, since_ms, why }, reload) {

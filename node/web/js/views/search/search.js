@@ -3,6 +3,7 @@
 import { h, isComposing, searchInput } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { render, v } from '../../vdom.js';
+import { byEvent, follow, INDEX_LAG_MS } from '../shared/follow.js';
 import { actionButton } from '../shared/form.js';
 import { pressInView } from '../shared/in-view.js';
 import { drawList, onChange, whileShown } from '../shared/live-list.js';
@@ -10,7 +11,7 @@ import { openPanel } from '../shared/panel.js';
 import { searchFilters } from './filters.js';
 import { searchResult } from './result.js';
 
-/** Searches all rooms, or only `room`. The last search is still there. */
+/** Searches all rooms, or only `room`. The last search is still there, and is made again. */
 export function searchPanel(app, room = null) {
   const { search } = app.store.state;
   const where = room ?? '';
@@ -102,6 +103,12 @@ function searchView(app, leave) {
     look();
   }
 
+  const reload = follow(app, list, app.searcher.refresh, {
+    isChangedBy: byEvent((event) => mayChangeResults(app.store.state.search, event)),
+    lag_ms: INDEX_LAG_MS,
+    requests: () => app.store.state.search?.pages ?? 1,
+  });
+  void reload();
   whileShown(app, list, ({ search, rooms, names, members }) => [search, rooms, names, members], draw);
   return [
     h('div', { class: 'search-form', role: 'search' }, input, meaning, filters.el),
@@ -111,6 +118,11 @@ function searchView(app, leave) {
     more,
     again,
   ];
+}
+
+function mayChangeResults(search, { kind, room }) {
+  const where = search?.meant?.room || search?.room || room;
+  return search?.status && room === where && (kind === 'message' || kind === 'edited');
 }
 
 const excludesWords = (meant) => meant?.without?.some(({ word }) => word);

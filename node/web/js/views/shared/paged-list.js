@@ -1,7 +1,10 @@
-// Lists that load page by page. One grows with a button, the other shows a single page at a time.
+// Lists that load page by page, and follow their data (follow.js). One grows with a button, the other shows a single page
+// at a time.
 
 import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
+import { isRemoved } from '../../state/removed.js';
+import { byEvent, follow } from './follow.js';
 import { actionButton } from './form.js';
 import { pressInView } from './in-view.js';
 import { drawList, steady, whileShown } from './live-list.js';
@@ -10,107 +13,171 @@ import { toast } from './toast.js';
 
 /** The list keeps this many rows. What grows at the end is cut at the start. */
 const ROWS_MAX = 1_000;
-const NO_PAGES = { rows: [], next: null, partial: false, count: 0 };
-
-const withPage = (before, { rows, next = null, partial = false }) => ({
-  rows: [...before.rows, ...rows].slice(-ROWS_MAX),
-  next,
-  partial: before.partial || partial,
-  count: before.count + 1,
-});
+/** These events leave the words of their message as they are. */
+const KEEP_WORDS = ['reacted', 'voted', 'pressed', 'pinned'];
 
 /**
- * A list that grows. `load(next)` returns `{ rows, next, partial }`, and `row(value, reload)` describes a row with its
- * key. `reload()` reads the shown pages again, `drop(isGone)` takes the rows of some values out, and `loaded` resolves
- * after the first page. With `scrolls` the next page comes by itself when the user nears the end. With `app` the rows
- * follow people's names, and what `inputs(state, values)` lists. `isShown(value)` sifts what was loaded.
+ * A list that grows. It takes the rules of follow.js, and:
+ * - `load(next, isAsked)` returns `{ rows, next, partial }`, and `row(value, reload)` describes a row with its key.
+ * - `messagesOf(value)` lists the messages whose words a row shows. The row follows their edits, and goes with them.
+ * - `isShown(value)` sifts the rows at each `draw()`.
+ * - With `scrolls` the next page comes by itself when the user nears the end.
+ *
+ * `reload()` reads the shown pages again, and `restart()` begins anew, after `load` has got another question.
  */
-export function pagedList({ scrolls = false, app = null, inputs = () => [], ...rest }) {
-  const more = actionButton(t('rooms.more'), () => read(), { class: 'quiet', hidden: true }, toast);
+export function pagedList({ scrolls = false, ...rest }) {
+  const more = actionButton(t('rooms.more'), () => list.more(), { class: 'quiet', hidden: true }, toast);
   const look = scrolls ? pressInView(more) : () => {};
   const after = (next) => {
     more.hidden = next === null;
     look();
   };
-  const { parts, reload, read, drop, draw, values } = pages({ ...rest, keep: true, after });
-  const el = h('div', { 'data-loading': true }, parts, more);
-  if (app) whileShown(app, el, (state) => [state.names, values(), ...inputs(state, values())], draw);
-  return { el, reload, drop, values, loaded: reload().then(() => el.removeAttribute('data-loading')) };
+  const list = pages({ ...rest, rowsMax: ROWS_MAX, after });
+  list.el.append(more);
+  return list;
 }
 
 /** A list that shows a single page at a time. */
-export function pager({ load, row, none }) {
+export function pager(options) {
   let page = 1;
   const where = h('span', { class: 'hint', role: 'status' });
-  const turn = (name, action) => actionButton(t(`list.${name}`), action, { hidden: true, data: { do: name } }, toast);
-  const newest = turn('newest', () => reload());
-  const older = turn('older', () => read());
-  const { parts, list, reload, read } = pages({ load, row, none, keep: false, after: turned });
+  const button = (name, action) => actionButton(t(`list.${name}`), action, { hidden: true, data: { do: name } }, toast);
+  const newest = button('newest', () => turn(list.restart));
+  const older = button('older', () => turn(list.more));
+  const list = pages({ ...options, rowsMax: 0, after });
 
-  function turned(next, first) {
-    page = first ? 1 : page + 1;
+  function after(next, number) {
+    page = number;
     where.textContent = t('list.page', { n: page });
     older.hidden = next === null;
     newest.hidden = page === 1;
     where.hidden = older.hidden && newest.hidden;
-    if (list.firstElementChild && page > 1) list.firstElementChild.scrollIntoView({ block: 'nearest' });
-    // The pressed button vanishes on the first and the last page. Then the other one gets the focus.
-    if (document.activeElement?.hidden || document.activeElement === document.body)
-      [older, newest].find((button) => !button.hidden)?.focus();
   }
 
-  const buttons = h('div', { class: 'pager-buttons' }, newest, where, older);
-  const el = h('div', { class: 'pager', 'data-loading': true }, parts, buttons);
-  void reload().then(() => el.removeAttribute('data-loading'));
-  return { el };
+  async function turn(read) {
+    await read();
+    if (page > 1) list.el.querySelector('li')?.scrollIntoView({ block: 'nearest' });
+    // The pressed button vanishes on the first and the last page. Then the other one gets the focus.
+    if (document.activeElement?.hidden || document.activeElement === document.body)
+      [older, newest].find((each) => !each.hidden)?.focus();
+  }
+
+  list.el.className = 'pager';
+  list.el.append(h('div', { class: 'pager-buttons' }, newest, where, older));
+  return list;
 }
 
-function pages({ load, row, none = t('list.none'), isShown = () => true, keep, after }) {
-  const list = steady(h('ul', { class: 'paged' }));
-  const note = h('p', { class: 'hint', role: 'status' }, t('room.loading'));
-  const partial = partialNote({ retry: reload });
-  let shown = NO_PAGES;
-  let reads = 0;
-  let answered = 0;
+function pages({ app, load, row, none = t('list.none'), look = 'paged', rowsMax, after, ...rules }) {
+  const { messagesOf = () => [], isShown = () => true, isChangedBy, polls = !isChangedBy } = rules;
+  const list = steady(h('ul', { class: look }));
+  const note = h('p', { class: 'hint', role: 'status' });
+  const partial = partialNote({ retry: () => reload() });
+  const el = h('div', { 'data-loading': true }, partial.el, list, note);
+  /** The pages, each with its `number` and the cursor `from` which it was read. */
+  let shown = [];
+  /** Why there are none, or no newer ones. */
+  let problem = t('room.loading');
+  let lastRead = Promise.resolve();
+
+  const values = () => shown.flatMap(({ rows }) => rows);
+  const isGone = (value) => messagesOf(value).some((message) => isRemoved(app.store.state, message));
+  /** One read at a time, so that each goes on from what the one before has shown. */
+  const inTurn = (read) => {
+    lastRead = lastRead.then(read, read);
+    return lastRead;
+  };
 
   function draw() {
     // A row that moves between two pages comes twice.
-    const rows = new Map(shown.rows.map((value) => row(value, reload)).map((each) => [each.key ?? each, each]));
+    const described = values()
+      .filter(isShown)
+      .map((value) => row(value, reload));
+    const rows = new Map(described.map((each) => [each.key ?? each, each]));
     drawList([...rows.values()], list);
+    const isPartial = shown.some((page) => page.partial);
+    partial.show(isPartial);
+    const text = problem ?? (rows.size === 0 && shown.at(-1)?.next === null && !isPartial ? none : '');
+    if (note.textContent !== text) note.textContent = text;
   }
 
-  function show(pages) {
-    shown = pages;
+  /** A message may also go while its page is on the way. */
+  function dropGone() {
+    const hasGone = values().some(isGone);
+    if (hasGone) shown = shown.map((page) => ({ ...page, rows: page.rows.filter((value) => !isGone(value)) }));
+    return hasGone;
+  }
+
+  function show(all) {
+    shown = all;
+    problem = null;
+    while (shown.length > 1 && (rowsMax === 0 || values().length > rowsMax)) shown = shown.slice(1);
+    dropGone();
     draw();
-    partial.show(shown.partial);
-    note.textContent = shown.rows.length === 0 && shown.next === null && !shown.partial ? none : '';
+    after(shown.at(-1).next, shown.at(-1).number);
+    el.removeAttribute('data-loading');
   }
 
-  function drop(isGone) {
-    const rows = shown.rows.filter((value) => !isGone(value));
-    if (rows.length < shown.rows.length) show({ ...shown, rows });
+  async function readPage({ from = null, number = 1 } = {}, isAsked = true) {
+    const { rows, next = null, partial } = await load(from, isAsked);
+    return { from, number, rows, next, partial };
   }
 
-  async function read(first = false) {
-    const own = ++reads;
-    const page = await load(first ? null : shown.next);
-    let all = withPage(first || !keep ? NO_PAGES : shown, page);
-    while (all.count < shown.count && all.next !== null && all.rows.length < ROWS_MAX)
-      all = withPage(all, await load(all.next));
-    // A late answer must not replace that to a newer question.
-    if (own < answered) return;
-    answered = own;
-    show({ ...all, rows: all.rows.filter(isShown) });
-    after(all.next, first);
+  const readAfter = ({ next, number }, isAsked) => readPage({ from: next, number: number + 1 }, isAsked);
+
+  async function readAgain(isAsked) {
+    const all = [await readPage(shown[0], isAsked)];
+    while (all.length < shown.length && all.at(-1).next !== null) all.push(await readAfter(all.at(-1), isAsked));
+    show(all);
   }
 
-  async function reload() {
-    try {
-      await read(true);
-    } catch (error) {
-      note.textContent = errorText(error);
-    }
+  async function readMore() {
+    if (shown.at(-1)?.next) show([...shown, await readAfter(shown.at(-1))]);
   }
 
-  return { parts: [partial.el, list, note], list, read, reload, drop, draw, values: () => shown.rows };
+  const changesWords = byEvent(
+    ({ room, kind, target }) =>
+      target !== undefined &&
+      !KEEP_WORDS.includes(kind) &&
+      values().some((value) => messagesOf(value).some((message) => message.room === room && message.seq === target)),
+  );
+  let { removals } = app.store.state;
+  /** The words of a message go at once, whenever the next read may be. */
+  function losesRows() {
+    if (app.store.state.removals === removals) return false;
+    ({ removals } = app.store.state);
+    return dropGone();
+  }
+
+  const reload = follow(app, el, (isAsked) => inTurn(() => readAgain(isAsked)), {
+    ...rules,
+    polls,
+    isChangedBy: (input) => losesRows() || changesWords(input) || input.type === 'block_heard' || isChangedBy?.(input),
+    requests: () => shown.length,
+    failed(error) {
+      problem = errorText(error);
+      // The user may have lost the right to see them.
+      if (!error.temporary) {
+        shown = [];
+        after(null, 1);
+      }
+      draw();
+      el.removeAttribute('data-loading');
+    },
+  });
+
+  function restart() {
+    void inTurn(() => {
+      shown = shown.slice(0, 1).map((page) => ({ ...page, from: null, number: 1 }));
+    });
+    return reload();
+  }
+
+  whileShown(
+    app,
+    el,
+    ({ names, rooms, blocks, saved, waiting }) => [names, rooms, blocks, saved, waiting, shown],
+    draw,
+  );
+  void reload();
+  return { el, reload, restart, draw, values, more: () => inTurn(readMore) };
 }

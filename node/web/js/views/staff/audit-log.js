@@ -56,11 +56,12 @@ export async function auditPage(app, filter, from) {
 /** `actionFor(app, entry)` draws what can be done about an entry. */
 const auditLog = (app, actionFor = () => false, filter = {}) =>
   pager({
+    app,
     load: (next) => auditPage(app, filter, next),
     row: (entry) =>
       v(
         'li',
-        { key: entry, class: 'entry' },
+        { key: JSON.stringify(entry), class: 'entry' },
         v('span', {}, entryText(entry, app.store.state)),
         v('small', {}, [fullTime(entry.at_ms), entry.reason || entry.note].filter(Boolean).join(' · ')),
         actionFor(app, entry),

@@ -7,6 +7,7 @@ import { nextStates } from '../../state/reports.js';
 import { v } from '../../vdom.js';
 import { roomTitle } from '../messages/message-link.js';
 import { closeDialogs, confirmDialog, openDialog } from '../shared/dialog.js';
+import { WITH_INBOX } from '../shared/follow.js';
 import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
@@ -18,6 +19,8 @@ export const reportQueueDialog = (app) => openDialog(t('reports.title'), () => r
 export function reportQueue(app) {
   let state = STATES[0];
   const list = pagedList({
+    app,
+    ...WITH_INBOX,
     load: (next) =>
       app.call('reports', { state, ...(next && { next }) }).then((page) => ({ rows: page.reports, next: page.next })),
     row: (report, reload) => reportRow(app, report, reload),
@@ -32,7 +35,7 @@ export function reportQueue(app) {
   const show = (next) => {
     state = next;
     for (const tab of tabs) tab.setAttribute('aria-pressed', String(tab.dataset.state === state));
-    void list.reload();
+    void list.restart();
   };
   return [h('div', { class: 'report-states', role: 'group', 'aria-label': t('reports.state') }, tabs), list.el];
 }

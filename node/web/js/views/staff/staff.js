@@ -51,6 +51,7 @@ export function staffList(app, heard = () => {}) {
   const me = app.store.state.me?.user;
   let appoints = false;
   return pagedList({
+    app,
     load: async () => {
       const { staff } = await app.call('staff');
       appoints = staff.some(({ user, role }) => user === me && role === 'admin');

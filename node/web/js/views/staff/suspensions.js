@@ -20,6 +20,7 @@ export function suspensionsDialog(app) {
 
 export const suspensionList = (app) =>
   pagedList({
+    app,
     load: (next) =>
       app.call('suspensions', { ...(next && { next }) }).then((page) => ({ rows: page.suspensions, next: page.next })),
     row: (suspension, reload) => suspensionRow(app, suspension, reload),
