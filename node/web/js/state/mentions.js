@@ -92,10 +92,18 @@ function uniqueNames(members) {
   return [...byName].filter(([name, user]) => name && user !== null).map(([name, user]) => ({ name, user }));
 }
 
+/** The users whose names a message shows. A forward calls nobody and so has no `mentions`, but its text has their ids. */
+export function namedIn({ text = '', mentions, forward }) {
+  if (!forward) return mentions?.users ?? [];
+  const words = [...text.matchAll(MENTION)].map(([, word]) => word.replace(/[._-]+$/, ''));
+  return [...new Set(words)].filter((word) => !EVERYONE.has(word)).slice(0, USERS_MAX);
+}
+
 /** The text of a message as people read it, with names for ids. `names` is a map from ids to names. */
-export function withNames({ text, mentions }, names) {
-  if (!mentions?.users?.length) return text;
-  return splitMentions(text, new Set(mentions.users))
+export function withNames(message, names) {
+  const users = namedIn(message);
+  if (users.length === 0) return message.text;
+  return splitMentions(message.text, new Set(users))
     .map((part) => (part.user === undefined ? part.text : `@${names.get(part.user) ?? part.user}`))
     .join('');
 }

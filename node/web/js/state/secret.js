@@ -2,6 +2,7 @@
 // Secret rooms in the state: their status, and their messages as the page shows and stores them.
 
 import { typeOf } from './files.js';
+import { namedIn } from './mentions.js';
 
 /** @import { Event, Mentions, Room } from '../sdk.js' */
 /** @import { SecretEvent, SecretFile, SecretLink, SecretStatus } from '../sdk-secret.js' */
@@ -22,7 +23,7 @@ export const isSecretRoom = ({ rooms }, room) => room !== null && rooms.get(room
  * @type {(state: Pick<State, 'rooms'>, room: string, message?: { mentions?: Mentions }) => readonly string[]}
  */
 export const mentionedInPlain = (state, room, message) =>
-  state.rooms.has(room) && !isSecretRoom(state, room) ? (message?.mentions?.users ?? []) : [];
+  state.rooms.has(room) && !isSecretRoom(state, room) ? namedIn(message ?? {}) : [];
 
 /**
  * An event without what was decrypted. A message becomes opaque, whatever the server has put into it.

@@ -1,5 +1,6 @@
 // Searches messages while the user types. The state holds the question and the results (state/search.js).
 
+import { namedIn } from '../state/mentions.js';
 import { searchFields } from '../state/search.js';
 import { matches, readWords, withoutMinus } from './search-words.js';
 
@@ -77,7 +78,7 @@ export function createSearcher(store, call, { loadRoom, loadRooms, requestName }
     const events = page.found.map(({ event }) => event);
     const unknown = new Set(events.map(({ room }) => room).filter((room) => !store.state.rooms.has(room)));
     await Promise.all([...unknown].map((room) => loadRoom(room).catch(() => {})));
-    for (const user of events.flatMap(({ user, mentions }) => [user, ...(mentions?.users ?? [])])) requestName(user);
+    for (const user of events.flatMap((event) => [event.user, ...namedIn(event)])) requestName(user);
     return page;
   }
 

@@ -23,6 +23,8 @@ export default {
   'people.nobodyCalled': 'No one found for “{name}”.',
   'people.several': 'More than one person is called {name}. Choose one from the list.',
   'people.tooMany': 'You can choose up to {n} people.',
+  'people.alreadyIn': 'Already in this room: {users}',
+  'people.alreadyInvited': 'Already invited: {users}',
   'people.invitedToast': 'Invited {users}.',
 
   'person.title': 'Profile',
@@ -69,6 +71,7 @@ export default {
 
   'report.title': 'Report',
   'report.text': 'Moderators will see the message and a few messages around it.',
+  'report.personText': 'Moderators will see your report about @{user}. Use the note to say what happened.',
   'report.reason': 'Reason',
   'report.note': 'Note (optional)',
   'report.send': 'Send report',

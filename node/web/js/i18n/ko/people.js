@@ -23,6 +23,8 @@ export default {
   'people.nobodyCalled': '‘{name}’(으)로 찾은 사람이 없어요.',
   'people.several': '이름이 {name}인 사람이 여럿이에요. 목록에서 골라 주세요.',
   'people.tooMany': '{n}명까지 고를 수 있어요.',
+  'people.alreadyIn': '이미 이 방에 있어요: {users}',
+  'people.alreadyInvited': '이미 초대했어요: {users}',
   'people.invitedToast': '초대했어요: {users}',
 
   'person.title': '프로필',
@@ -69,6 +71,7 @@ export default {
 
   'report.title': '신고하기',
   'report.text': '메시지와 앞뒤 몇 개가 관리자에게 함께 전달돼요.',
+  'report.personText': '@{user}님에 대한 신고가 관리자에게 전달돼요. 무슨 일이 있었는지 메모에 적어 주세요.',
   'report.reason': '이유',
   'report.note': '메모 (선택)',
   'report.send': '신고 보내기',

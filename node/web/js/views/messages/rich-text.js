@@ -1,7 +1,7 @@
 // Draws the formatted text of a message (text/markdown.js), with its mentions and links.
 
 import { t } from '../../i18n/index.js';
-import { splitMentions } from '../../state/mentions.js';
+import { splitMentions, withNames } from '../../state/mentions.js';
 import { isWriting } from '../../state/messages.js';
 import { authorName } from '../../state/profiles.js';
 import { parseMarkdown } from '../../text/markdown.js';
@@ -97,7 +97,7 @@ function drawer(app, message, state) {
 
   /** Highlights only the mentions that the server confirmed. Other words with an @ are plain text. */
   function words(text) {
-    if (mentions === undefined) return [text];
+    if (mentions === undefined) return [withNames({ ...message, text }, state.names)];
     return splitMentions(text, users).map((part) => {
       const isMention = part.everyone ? mentions.room === true : part.user !== undefined;
       if (!isMention) return part.text;

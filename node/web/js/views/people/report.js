@@ -18,9 +18,10 @@ export function reportDialog(app, about) {
     let reason = REASONS[0];
     const note = field(t('report.note'), { tag: 'textarea', name: 'note', rows: 3, maxlength: 1000 });
     const secret = isSecretRoom(app.store.state, about.room ?? null) ? handedOver(app, about) : null;
+    const messageText = secret ? 'secret.reportText' : 'report.text';
     return form({
       fields: [
-        h('p', { class: 'hint' }, t(secret ? 'secret.reportText' : 'report.text')),
+        h('p', { class: 'hint' }, about.user ? t('report.personText', about) : t(messageText)),
         secret?.el,
         choice(
           t('report.reason'),

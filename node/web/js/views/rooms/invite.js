@@ -13,6 +13,7 @@ import { defaultRoomSection } from './default-room.js';
 import { quickLink } from './invite-links.js';
 
 const PEOPLE_MAX = 50;
+const OUTCOMES = { joined: 'people.alreadyIn', invited: 'people.alreadyInvited' };
 
 /** On a closed server a user may be able to invite only those with whom they share another room. */
 export const offersInvite = (state, room) =>
@@ -36,9 +37,9 @@ export function inviteDialog(app, { room }) {
       action: async () => {
         const users = await people.users();
         if (users === null) return;
-        await invite(app, room, users);
+        const outcomes = await invite(app, room, users);
         close();
-        toast(t('people.invitedToast', { users: users.map((user) => `@${user}`).join(', ') }));
+        for (const [key, handles] of outcomes) toast(t(key, { users: handles.join(', ') }));
       },
     });
     const byLink = h('section', {}, quickLink(app, room, isLinkFirst ? { class: 'primary', autofocus: true } : {}));
@@ -67,12 +68,26 @@ export function inviteMentioned(app, room, mentioned) {
   );
 }
 
+/** Resolves with a map from what is to be said to those of whom it is true. The server answers a repeat like the first. */
 async function invite(app, room, users) {
+  const outcomes = new Map();
   try {
-    for (const user of users) await app.call('invite', { room, user });
+    for (const user of users) {
+      const key = OUTCOMES[(await memberOf(app, room, user))?.state] ?? 'people.invitedToast';
+      await app.call('invite', { room, user });
+      outcomes.set(key, [...(outcomes.get(key) ?? []), `@${user}`]);
+    }
   } finally {
     await app.sync.loadMembers(room);
   }
+  return outcomes;
+}
+
+/** Of a large room the page knows only some members. */
+async function memberOf(app, room, user) {
+  const { list, next } = app.store.state.members.get(room) ?? { next: true };
+  const members = next ? (await app.call('members', { room, search: user, limit: 1 })).members : list;
+  return members.find((member) => member.user === user);
 }
 
 /** Known people who are neither in the room nor invited. */

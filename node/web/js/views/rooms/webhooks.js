@@ -36,7 +36,7 @@ export function listenersDialog(app, room) {
   );
 }
 
-function webhookRow(app, room, { webhook, name, address, state, since_ms, why }, reload) {
+function webhookRow(app, room, { webhook, name, address, state, since_ms }, reload) {
   const remove = () =>
     confirmDialog(t('webhooks.remove'), t('webhooks.removeText', { name }), t('webhooks.remove'), async () => {
       await app.call('delete_webhook', { room, webhook });
@@ -55,7 +55,7 @@ function webhookRow(app, room, { webhook, name, address, state, since_ms, why },
       { class: 'grow' },
       v('strong', { dir: 'auto' }, name),
       address && v('small', {}, ` → ${address}`),
-      fails && v('p', { class: 'problem' }, t(`webhooks.${state}`, { time: fullTime(since_ms), why })),
+      fails && v('p', { class: 'problem' }, t(`webhooks.${state}`, { time: fullTime(since_ms) })),
     ),
     v(
       'div',
