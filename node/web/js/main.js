@@ -6,7 +6,7 @@ import { forgetUnsent, knownUrls, token, webPreviewsShown } from './browser-stor
 import { avoidsDisk } from './database.js';
 import { keepHiddenRooms } from './hidden-rooms.js';
 import { host } from './host.js';
-import { chooseLanguage, errorText, t } from './i18n/index.js';
+import { chooseLanguage, errorText, t, withSentences } from './i18n/index.js';
 import { createLastState } from './last-state.js';
 import { createNotificationTarget } from './notification-target.js';
 import { loadOrUpgrade, onDemand } from './on-demand.js';
@@ -73,7 +73,7 @@ const receivePush = secret.pushesTo((name, body) => {
 const device = createDevice(store, client, secret);
 const call = secret.around(createCall(client));
 const isTakenBack = (operation, { cid }) => operation === 'edit' && isEditOver(store.state, cid);
-const userCall = secret.around(
+const waitingCall = secret.around(
   withWaiting(
     store,
     withFreshProof(device.around(withMergedVotes(store, createUserCall(client, isTakenBack))), () => ownToken),
@@ -83,6 +83,7 @@ const userCall = secret.around(
     },
   ),
 );
+const userCall = withSentences(waitingCall);
 /** The address of the connected node. */
 const nodeUrl = () => `${client.url}/`;
 const files = createUnsentFiles((kept) => store.dispatch({ type: 'files_kept', kept }));

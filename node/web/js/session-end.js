@@ -10,8 +10,9 @@ import { forgetUnsentFiles } from './unsent-files.js';
 /**
  * - `logout`: the user has chosen it in this browser
  * - `displaced`: the user has logged in on too many other devices
- * - `ended`: any other word of the server, such as an expiry, a suspension or a new password
- * @typedef {'logout' | 'displaced' | 'ended'} End
+ * - `suspended`: the staff has suspended the account
+ * - `ended`: any other word of the server, such as an expiry or a new password
+ * @typedef {'logout' | 'displaced' | 'suspended' | 'ended'} End
  */
 
 /**

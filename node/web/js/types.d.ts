@@ -95,7 +95,8 @@ export interface OutboxEntry {
   at_ms: number;
   status: 'waiting' | 'sending' | 'sent' | 'failed';
   error: string | null;
-  detail?: string;
+  /** The fields of the error, for its sentence. */
+  detail?: object;
   /** Its room is secret. */
   secret?: true;
   extra?: Pick<RequestOf<'send'>, 'thread' | 'reply' | 'mentions'>;

@@ -10,7 +10,13 @@ export interface ErrorFields {
   status?: number;
   length?: number | undefined;
   reason?: string | null | undefined;
+  field?: string | null | undefined;
+  limit?: number | null | undefined;
+  user?: string | null | undefined;
+  note?: string | null | undefined;
 }
+
+const DETAILS = ['field', 'limit', 'user', 'note'] as const;
 
 /**
  * A refusal by the server, or an error of the client. `name` says which one: the server's are in docs/protocol.md, the
@@ -27,8 +33,16 @@ export class MadangError extends Error {
   readonly status: number;
   /** Of `wrong_offset`: the byte from which to send again. */
   readonly length: number | undefined;
-  /** Of `unauthenticated`: `too_many_sessions` if a newer login has ended the session, `wiped` to erase its device. */
+  /** The cause, if the error has several, such as `room_full`. */
   readonly reason: string | undefined;
+  /** The field of the request that is wrong. */
+  declare readonly field?: string;
+  /** The limit that is reached. */
+  declare readonly limit?: number;
+  /** The user whom it is about. */
+  declare readonly user?: string;
+  /** What the staff, or the operator's content hook, gave as the reason. */
+  declare readonly note?: string;
 
   constructor(fields: ErrorFields) {
     const { name, message, code = 0, temporary = false, retry_after_ms = 0, status = 0, length, reason } = fields;
@@ -40,8 +54,13 @@ export class MadangError extends Error {
     this.status = status;
     this.length = length;
     this.reason = reason ?? undefined;
+    Object.assign(this, detailsOf(fields));
   }
 }
+
+/** Those that it has. */
+const detailsOf = (error: Pick<ErrorFields, (typeof DETAILS)[number]>) =>
+  Object.fromEntries(DETAILS.filter((name) => name in error).map((name) => [name, error[name]]));
 
 /** @internal The error for another tab, where `new MadangError` makes it again. As a method, a closed button would load it. */
 export function fieldsOf(error: MadangError): ErrorFields {
@@ -54,6 +73,7 @@ export function fieldsOf(error: MadangError): ErrorFields {
     retry_after_ms,
     ...(length !== undefined && { length }),
     ...(reason && { reason }),
+    ...detailsOf(error),
   };
 }
 

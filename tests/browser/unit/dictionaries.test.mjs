@@ -58,7 +58,15 @@ test('Korean is 해요체 throughout, also in the pages, the worker and the noti
     assert.notDeepEqual(otherEndings(text), [], text);
   const texts = Object.values(ko).flatMap((text) => (typeof text === 'string' ? [text] : Object.values(text)));
   const server = '../../../node/service/src/notifications/content/text.rs';
-  for (const file of ['../index.html', '../staff.html', '../cluster.html', 'worker/notifications.js', server]) {
+  for (const file of [
+    '../index.html',
+    '../staff.html',
+    '../cluster.html',
+    'worker/notifications.js',
+    'i18n/refusals/ko.js',
+    'embed/live-words.js',
+    server,
+  ]) {
     const [source] = (await readFile(path.join(JS, file), 'utf8')).split('#[cfg(test)]');
     const korean = source.match(/[^'"<>\n]*[가-힣][^'"<>\n]*/g);
     assert.ok(korean, `${file} has Korean texts`);

@@ -2,7 +2,7 @@
 // The field of the live chat, for a message or for the nickname. Both join the room. Who cannot write sees the reason.
 
 import { h, iconButton, plainButton } from '../dom.js';
-import { setText, withNumber, wordFor } from './live-words.js';
+import { problemText, setText, withNumber } from './live-words.js';
 
 /** @import { WatchedRoom } from '../../../../sdk/typescript/src/watch/watch.js' */
 /** @import { MadangError, Room } from '../sdk.js' */
@@ -44,8 +44,8 @@ export function liveComposer(watch, drawSoon, isOnline) {
   const slow = h('p', { class: 'live-note slow' });
   const el = h('div', {}, note, slow, writing, naming);
   let isNaming = false;
-  /** The name of the last error. */
-  let problem = '';
+  /** @type {MadangError | null} */
+  let problem = null;
   /** The messages without a response. */
   let unanswered = 0;
   let sentAt_ms = 0;
@@ -55,10 +55,10 @@ export function liveComposer(watch, drawSoon, isOnline) {
   function submitted(action) {
     return async (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
-      problem = '';
+      problem = null;
       drawSoon();
       await action().catch((/** @type {MadangError} */ error) => {
-        problem = error.name;
+        problem = error;
       });
       drawSoon();
     };
@@ -92,7 +92,7 @@ export function liveComposer(watch, drawSoon, isOnline) {
   /** @param {boolean} on */
   function askName(on) {
     isNaming = on;
-    problem = '';
+    problem = null;
     nickname.value = watch.room?.my?.nickname ?? '';
     naming.hidden = !on;
     writing.hidden = on;
@@ -121,7 +121,7 @@ export function liveComposer(watch, drawSoon, isOnline) {
     setText(cancel, words.cancel);
     setText(save, words.save);
     if (reason) setText(note, words[reason]);
-    else if (problem) setText(note, wordFor(words, problem) ?? words.failed);
+    else if (problem) setText(note, problemText(words, problem));
     else if (unanswered > 0 && !isOnline()) setText(note, words.waits);
     else setText(note, room?.frozen ? words.frozen : '');
     const left_s = wait_s();

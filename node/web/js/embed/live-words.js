@@ -39,6 +39,11 @@ const WORDS = {
     already_exists: 'Somebody else has this nickname.',
     offline: 'There was no connection. Please send it again.',
     waits: 'Your message is sent when the connection is back.',
+    room_full: 'This chat is full. Try again later.',
+    too_many_rooms: 'You are in too many chats. Leave one first.',
+    rate_limited: 'Too fast. Wait a moment.',
+    suspended: 'Your account is suspended.',
+    archived: 'This chat has ended.',
     failed: 'That didn’t work. Please try again.',
   },
   ko: {
@@ -78,6 +83,11 @@ const WORDS = {
     already_exists: '다른 사람이 쓰는 닉네임이에요.',
     offline: '연결이 끊겨 보내지 못했어요. 다시 보내 주세요.',
     waits: '연결되면 메시지를 보낼게요.',
+    room_full: '채팅방이 가득 찼어요. 나중에 다시 시도해 주세요.',
+    too_many_rooms: '참여한 채팅이 너무 많아요. 먼저 하나에서 나가 주세요.',
+    rate_limited: '너무 빨라요. 잠시 기다려 주세요.',
+    suspended: '이용이 정지된 계정이에요.',
+    archived: '채팅이 끝났어요.',
     failed: '문제가 생겼어요. 다시 시도해 주세요.',
   },
 };
@@ -89,6 +99,10 @@ export const liveWords = ({ settings: { language, texts } }) => ({ ...WORDS[lang
 
 /** The text of this name, which comes from the server. @type {(words: Words, name: string) => string | undefined} */
 export const wordFor = (words, name) => (Object.hasOwn(words, name) ? Reflect.get(words, name) : undefined);
+
+/** @type {(words: Words, error: { name: string, reason?: string | undefined }) => string} */
+export const problemText = (words, { name, reason = name }) =>
+  wordFor(words, reason) ?? wordFor(words, name) ?? words.failed;
 
 /** @type {(text: string, n: number) => string} */
 export const withNumber = (text, n) => text.replace('{n}', n.toLocaleString(document.documentElement.lang));

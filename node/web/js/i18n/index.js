@@ -10,6 +10,12 @@ export const LANGUAGES = [
   ['en', 'English'],
 ];
 
+const loadRefusals = onDemand(() => import('./refusals.js'));
+/** After these a node could not send the sentences either. */
+const NO_ANSWER = ['offline', 'timeout', 'unavailable', 'overloaded'];
+const SENTENCES_MS = 2_000;
+
+let refusals;
 let current = 'en';
 let texts = {};
 let formats = {};
@@ -72,13 +78,28 @@ export function t(key, values = {}) {
 /** The text of a key that comes from the server. `otherwise` if this version does not know it. */
 export const knownText = (key, otherwise, values = {}) => (key in texts ? t(key, values) : otherwise);
 
-/** The text for an error. Errors without a text of their own show the server's message. */
+/** The sentence for whatever was thrown. Its message is shown only if that is a text of the dictionary. */
 export function errorText(error) {
-  const [, nobody] = /^there is no user (\S+)$/.exec(error.message) ?? [];
-  if (nobody !== undefined) return t('people.nobody', { user: nobody });
-  const key = `error.${error.name}`;
-  return key in texts ? t(key, { message: error.message }) : (error.message ?? String(error));
+  if (Object.values(texts).includes(error.message)) return error.message;
+  const general = knownText(`error.${error.name}`, t('error.other'));
+  return refusals?.sentenceFor(error, general, { language: current, fullTime, sizeText }) ?? general;
 }
+
+/** Resolves when `errorText` has the finer sentences, if they could help with this error and come soon. */
+export async function loadSentences(error) {
+  if (NO_ANSWER.includes(error.name)) return;
+  const loading = loadRefusals().then((module) => {
+    refusals = module;
+  });
+  await Promise.race([loading.catch(() => {}), new Promise((resolve) => setTimeout(resolve, SENTENCES_MS))]);
+}
+
+/** The same call, whose errors are ready for `errorText`. */
+export const withSentences = (call) => (operation, fields) =>
+  call(operation, fields).catch(async (error) => {
+    await loadSentences(error);
+    throw Object.assign(error, { operation, other: fields?.user });
+  });
 
 export const time = (at_ms) => formats.time.format(at_ms);
 export const dateText = (at_ms) => formats.date.format(at_ms);

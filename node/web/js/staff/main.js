@@ -2,7 +2,7 @@
 
 import { token } from '../browser-storage.js';
 import { isSharedComputer } from '../database.js';
-import { chooseLanguage, t } from '../i18n/index.js';
+import { chooseLanguage, t, withSentences } from '../i18n/index.js';
 import { createSteps } from '../routing/steps.js';
 import { sessionConfirmed, sessionEnded, sessionWiped } from '../session-end.js';
 import { createClient, createUserCall, tellingChanges } from '../sync/client.js';
@@ -46,7 +46,7 @@ const store = {
 const app = {
   call: tellingChanges(
     store,
-    withFreshProof(createUserCall(client), () => ownToken),
+    withSentences(withFreshProof(createUserCall(client), () => ownToken)),
   ),
   store,
   /** Lists here show people by their letter. */

@@ -92,7 +92,10 @@ function uniqueNames(members) {
   return [...byName].filter(([name, user]) => name && user !== null).map(([name, user]) => ({ name, user }));
 }
 
-/** The users whose names a message shows. A forward calls nobody and so has no `mentions`, but its text has their ids. */
+/**
+ * The users whose names a message shows. A forward calls nobody and so has no `mentions`, but its text has their ids.
+ * @param {{ text?: string, mentions?: import('../sdk.js').Mentions, forward?: object }} message
+ */
 export function namedIn({ text = '', mentions, forward }) {
   if (!forward) return mentions?.users ?? [];
   const words = [...text.matchAll(MENTION)].map(([, word]) => word.replace(/[._-]+$/, ''));

@@ -6,6 +6,7 @@ import { despiteOverload } from './overload.js';
 
 /** The close code of a session that had to make room for a newer one. */
 const DEVICE_LIMIT = 3503;
+const SUSPENDED = 3505;
 const CALL_TIMEOUT_MS = 15_000;
 /** After these the user must log in again. */
 const LOGGED_OUT = new Set(['logged_out', 'unauthenticated', 'suspended']);
@@ -58,6 +59,7 @@ export function createClient({ knownUrls = [], onLink, onPush }) {
 function endOf({ name, reason, code }) {
   // Whatever the server says has a code. This comes from another tab.
   if (name === 'logged_out' && code === 0) return 'logout';
+  if (name === 'suspended' || code === SUSPENDED) return 'suspended';
   return reason === 'too_many_sessions' || code === DEVICE_LIMIT ? 'displaced' : 'ended';
 }
 

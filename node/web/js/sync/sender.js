@@ -36,7 +36,8 @@ export function createSender(store, client, fillGap) {
     } catch (error) {
       // The next connection sends it, if there is one.
       if (client.state.state === 'closed') store.dispatch({ type: 'send_delayed', room, cid });
-      else store.dispatch({ type: 'send_failed', room, cid, error: error.name, detail: error.message });
+      else
+        store.dispatch({ type: 'send_failed', room, cid, error: error.name, detail: { ...error, at_ms: Date.now() } });
     }
   }
 

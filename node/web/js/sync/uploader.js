@@ -46,7 +46,7 @@ export function createUploader(store, client, files) {
     } catch (error) {
       // A file whose client was closed waits for the next connection, if there is one.
       if (client.state.state !== 'closed')
-        outcome = { type: 'send_failed', room, cid, error: error.name, detail: error.message };
+        outcome = { type: 'send_failed', room, cid, error: error.name, detail: { ...error, at_ms: Date.now() } };
     }
     clearTimeout(holding);
     running.delete(cid);

@@ -33,7 +33,10 @@ export async function admit(device: DeviceContext, store: RoomStore, walk: Walk,
     if ((await store.state()).reactionsOffSeq !== null)
       throw refusal('feature_off', 'reactions are switched off in this room, by `features.reactions`');
     if (!hasPlaceFor(target, payload.emoji))
-      throw refusal('too_many', `field \`emoji\`: a message has up to ${EMOJIS_MAX} different reactions`);
+      throw Object.assign(
+        refusal('too_many', `field \`emoji\`: a message has up to ${EMOJIS_MAX} different reactions`),
+        { limit: EMOJIS_MAX },
+      );
   }
 }
 

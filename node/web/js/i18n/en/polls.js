@@ -28,7 +28,6 @@ export default {
   'poll.voters': { one: '{n} person voted', other: '{n} people voted' },
   'poll.ends': 'Ends {time}',
   'poll.ended': 'Ended',
-  'poll.tooLate': 'This poll has ended.',
   'poll.whoVoted': 'Who voted',
   'poll.end': 'End poll',
   'poll.endText': 'Nobody can vote or change a vote afterwards.',

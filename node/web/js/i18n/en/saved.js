@@ -8,7 +8,6 @@ export default {
   'saved.mark': 'Saved',
   'saved.none': 'Nothing saved yet. Choose “Save” in the menu of a message to keep it here. Only you see this list.',
   'saved.gone': 'This message was deleted, or you are no longer in its room.',
-  'saved.full': 'You can save up to 500 messages. Remove one first.',
   'saved.dropped': 'Saved. The list was full, so a message that you can no longer read was removed.',
   'self.title': 'Chat with myself',
   'self.text': 'Notes and files that only you can see',

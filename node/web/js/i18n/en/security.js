@@ -3,6 +3,7 @@
 
 export default {
   'auth.waits': 'You’ve been logged out. What you haven’t sent is kept until you log in again.',
+  'auth.suspended': 'This account was suspended. Log in to see why, and until when.',
   'auth.displaced':
     'You were logged out because @{user} logged in on too many devices, and this one was unused longest. What you have not sent is kept until you log in again.',
 
@@ -17,7 +18,6 @@ export default {
   'password.weak.name': 'This password is too close to your name or this server’s. Try a few unrelated words.',
   'password.same': 'Choose a password other than the current one.',
   'password.given': 'The password you were given',
-  'password.expired': 'The password you were given has expired. Ask an admin for a reset link.',
   'password.demanded': 'Somebody else has seen the password you were given. Choose your own to continue.',
 
   'forgot.title': 'Forgot your password?',
@@ -89,10 +89,6 @@ export default {
     'If you lose the app, each of these recovery codes lets you in once. They are shown only now. Keep them away from your phone.',
   'factor.save': 'Save as file',
   'factor.kept': 'I have saved them',
-  'factor.wait': {
-    one: 'Too many attempts. Try again in a minute.',
-    other: 'Too many attempts. Try again in {n} minutes.',
-  },
 
   'error.code_required': 'Enter the code.',
   'error.wrong_code': 'This code is wrong, or was used already. Wait for the app’s next one.',

@@ -28,7 +28,6 @@ export default {
   'poll.voters': '{n}명 참여',
   'poll.ends': '{time} 마감',
   'poll.ended': '마감했어요',
-  'poll.tooLate': '이미 마감한 투표예요.',
   'poll.whoVoted': '참여한 사람',
   'poll.end': '투표 마감',
   'poll.endText': '마감하면 더는 투표하거나 선택을 바꿀 수 없어요.',

@@ -16,6 +16,7 @@ import { providerLogin } from './provider-login.js';
 import { codeField, passwordField, unlessRefused } from './secret-fields.js';
 
 const ROOM_CODE_LENGTH = 52;
+const WHY_ENDED = { displaced: 'auth.displaced', suspended: 'auth.suspended' };
 
 /** `code` in the result is that of the invite link for which the forms are shown, or null. */
 export function authView(app) {
@@ -197,9 +198,9 @@ function loginForm(start, link, shared) {
   // The server does not say whether the account waits, because that would show that it exists.
   const waits = h('p', { class: 'hint', hidden: true }, t('password.waits'));
   const explain = (error) => {
-    if (error.message.includes('handed out')) throw new Error(t('password.expired'));
-    waits.hidden = error.name !== 'unauthenticated';
-    throw error;
+    const isWrong = error.name === 'unauthenticated' && !error.reason;
+    waits.hidden = !isWrong;
+    throw isWrong ? new Error(t('auth.wrong')) : error;
   };
   const el = form({
     fields: [user.el, password.el, code.el, shared],
@@ -221,7 +222,7 @@ function loginForm(start, link, shared) {
 /** Why the last session has ended, if the user could not know it. */
 function sayWhyEnded(note) {
   const { why, user } = lastEnded() ?? {};
-  const text = why ? t(why === 'displaced' ? 'auth.displaced' : 'auth.waits', { user }) : '';
+  const text = why ? t(WHY_ENDED[why] ?? 'auth.waits', { user }) : '';
   if (note.textContent !== text) note.textContent = text;
   note.hidden = text === '';
 }

@@ -83,8 +83,6 @@ export async function unlessRefused(request, { password, code }) {
       refuse(code.input, t(error.name === 'wrong_code' ? whyWrong(code.input.value) : 'error.code_required'));
       code.input.select();
     } else if (password && error.name === 'unauthenticated') refuse(password.input, t('password.wrong'));
-    else if (error.name === 'rate_limited' && error.retryAfterMs >= 5_000)
-      throw new Error(waitText(error.retryAfterMs));
     else throw error;
     return null;
   }
@@ -95,6 +93,3 @@ function whyWrong(typed) {
   const plain = typed.replace(/[^\p{L}\p{N}]/gu, '');
   return /^\p{N}{6}$|.{16}/u.test(plain) ? 'error.wrong_code' : 'factor.noCode';
 }
-
-/** @param {number} wait_ms */
-const waitText = (wait_ms) => t('factor.wait', { n: Math.ceil(wait_ms / 60_000) });

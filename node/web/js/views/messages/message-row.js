@@ -1,10 +1,10 @@
 // Draws one message, or an album: several pictures of one user in a grid.
 
-import { errorText, fullTime, t, time } from '../../i18n/index.js';
+import { errorText, fullTime, loadSentences, t, time } from '../../i18n/index.js';
 import { isWriting } from '../../state/messages.js';
 import { HAS_LOCATION } from '../../state/outbox.js';
 import { isPreviewed } from '../../state/permissions.js';
-import { v, vAvatar, vIcon } from '../../vdom.js';
+import { useLayoutEffect, useState, v, vAvatar, vIcon } from '../../vdom.js';
 import { drawnUpload, opener } from '../files/message-file.js';
 import { pictureView } from '../files/picture.js';
 import { vPersonAvatar } from '../people/person-avatar.js';
@@ -197,6 +197,12 @@ const discardButton = (app, row, room) =>
 const heldNote = (app, row, room) =>
   v('div', { class: 'failed-note held', role: 'alert' }, v('span', {}, t('trust.held')), discardButton(app, row, room));
 
+function WhyFailed({ error }) {
+  const [, setLoadedFor] = useState(null);
+  useLayoutEffect(() => void loadSentences(error).then(() => setLoadedFor(error.name)), [error.name]);
+  return `${t('send.failed')} ${errorText(error)}`;
+}
+
 function failedNote(app, row, room) {
   const asks = row.error === HAS_LOCATION;
   const edit = ({ target }) => {
@@ -206,11 +212,7 @@ function failedNote(app, row, room) {
   return v(
     'div',
     { class: 'failed-note', role: 'alert' },
-    v(
-      'span',
-      {},
-      asks ? t('files.location') : `${t('send.failed')} ${errorText({ name: row.error, message: row.detail })}`,
-    ),
+    v('span', {}, asks ? t('files.location') : v(WhyFailed, { error: { ...row.detail, name: row.error } })),
     v(
       'button',
       { type: 'button', 'data-do': 'retry', onclick: () => app.sender.retry(room, row.key) },

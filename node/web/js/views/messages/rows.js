@@ -28,7 +28,7 @@ import { isFolded, withoutBlocked } from '../../state/without-blocked.js';
  * @property {boolean} own It stands on the user's side, which the flat layout does not have.
  * @property {OutboxEntry['status'] | 'logged'} status
  * @property {string | null} [error]
- * @property {string | undefined} [detail]
+ * @property {object | undefined} [detail]
  * @property {boolean} [first] Of its group.
  * @property {boolean} [last]
  * @property {string} [name]

@@ -17,7 +17,7 @@ export async function setSaved(app, { room, seq }, saved) {
     app.sync.receivePush('saved', { room, seq, saved });
     if (dropped) toast(t('saved.dropped'));
   } catch (error) {
-    toast(error.name === 'too_large' ? t('saved.full') : errorText(error));
+    toast(errorText(error));
   }
 }
 

@@ -36,7 +36,7 @@ export function Poll({ app, message, children = null }) {
     try {
       await app.call('vote', { room, seq, answers, ...(content.multiple && { answer: index }) });
     } catch (error) {
-      toast(error.name === 'conflict' ? t('poll.tooLate') : errorText(error));
+      toast(errorText(error));
     }
   }
 

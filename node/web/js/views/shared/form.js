@@ -1,7 +1,7 @@
 // Form elements: labelled fields, switches, choices, and buttons that show errors.
 
 import { h } from '../../dom.js';
-import { errorText, t } from '../../i18n/index.js';
+import { errorText, loadSentences } from '../../i18n/index.js';
 
 /** @import { Child, Props } from '../../types.js' */
 
@@ -30,17 +30,6 @@ export function field(label, props = {}, hint = null) {
   return { el, input };
 }
 
-/** Field → the rule that its value broke, if the server refuses it. */
-const RULES = {
-  user: 'user',
-  with: 'user',
-  password: 'password',
-  new_password: 'password',
-  display_name: 'name',
-  title: 'name',
-  picture: 'picture',
-};
-
 /** Shows below a field why its value cannot be used, until the user changes it. */
 export function refuse(input, text) {
   const id = `${input.id}-problem`;
@@ -59,14 +48,11 @@ export function refuse(input, text) {
 }
 
 /** Shows an error of the server at its field, if it names one of the form. */
-function refuseField(form, error) {
-  const name = error.name === 'already_exists' ? 'user' : /^field `([a-z_]+)`/.exec(error.message)?.[1];
-  const input = Object.hasOwn(RULES, name ?? '') && form.querySelector(`.field > [name="${name}"]`);
-  if (!input) return false;
-  // The rules leave only the names that call everybody, which count as taken.
-  const taken = error.name === 'already_exists' || /calls everybody/.test(error.message);
-  refuse(input, taken ? t('error.already_exists') : t(`rule.${RULES[name]}`));
-  return true;
+function refuseField(form, error, text) {
+  const name = error.name === 'already_exists' ? 'user' : error.field;
+  const input = [...form.querySelectorAll('.field > [name]')].find((each) => each.name === name);
+  if (input) refuse(input, text);
+  return input !== undefined;
 }
 
 /**
@@ -159,7 +145,7 @@ export function form({ fields, submit, action, danger = false, beside = null }) 
     submitted.preventDefault();
     problem.textContent = '';
     await runOnce(button, act, (text, error) => {
-      if (!refuseField(el, error)) problem.textContent = text;
+      if (!refuseField(el, error, text)) problem.textContent = text;
     });
   }
   /** What was typed counts as saved, unless it comes back. */
@@ -187,6 +173,7 @@ export async function runOnce(button, action, tell) {
   try {
     await action();
   } catch (error) {
+    await loadSentences(error);
     tell(errorText(error), error);
   } finally {
     button.removeAttribute('aria-disabled');
