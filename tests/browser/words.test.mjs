@@ -34,7 +34,7 @@ test('a forward shows the names of those whom it mentions', async () => {
   await jiu.post(`rooms/${rooms[1]}/join`);
   const text = `ask @${id('jiu')}, not @nobody or @all`;
   const { seq } = await host.post(`rooms/${rooms[1]}/messages`, { cid: 'a', text, mentions: { users: [id('jiu')] } });
-  await host.post(`rooms/${rooms[0]}/forward`, { cid: 'b', from_room: rooms[1], from_seq: seq });
+  await host.post(`rooms/${rooms[0]}/forwards`, { cid: 'b', from_room: rooms[1], from_seq: seq });
   const named = 'ask @박지우, not @nobody or @all';
   await haru.page.locator('.room-item').filter({ hasText: ROOM }).getByText(named).waitFor();
   await haru.openRoom(ROOM);
@@ -58,6 +58,28 @@ test('an invitation says who was a member or invited already', async () => {
   await haru.shot('invited-already-en');
 });
 
+test('a refused invitation says who is banned, and how many places a full room has', async () => {
+  const { url, host, guest, haru } = people;
+  const title = `Shed ${run}`;
+  const { room } = await host.post('rooms', { kind: 'group', title, members: [id('haru')] });
+  await guest.post(`rooms/${room}/join`);
+  for (const name of ['bad', 'late']) await signedUp(url, id(name), name);
+  await host.post(`rooms/${room}/bans`, { user: id('bad') });
+  await host.patch(`rooms/${room}`, { places_max: 2 });
+  await haru.openRoom(title);
+  for (const [name, sentence] of [
+    ['bad', `@${id('bad')} is banned from this room. Lift the ban first.`],
+    ['late', 'This room is full: it has places for 2 people. Its admins can make space.'],
+  ]) {
+    await haru.roomAction('invite');
+    await haru.page.locator('dialog input[name=user]').fill(id(name));
+    await submit(haru);
+    assert.equal(await problemOf(haru), sentence);
+    await haru.shot(`invite-${name}-en`);
+    await haru.closeDialogs();
+  }
+});
+
 test('the report of a person speaks of the person', async () => {
   const { host, rooms, haru } = people;
   await host.post(`rooms/${rooms[0]}/messages`, { cid: 'c', text: 'hello' });
@@ -76,7 +98,7 @@ test('a wrong password in "Delete account" does not speak of a username', async 
   await haru.page.locator('[data-do=delete-account] summary').click();
   await haru.page.locator('input[name=delete_password]').fill(`not ${PASSWORD}`);
   await haru.page.locator('[data-do=delete-account] button[type=submit]').click();
-  assert.match(await problemOf(haru), /^Wrong password/);
+  assert.equal(await problemOf(haru), 'Wrong password.');
   await haru.closeDialogs();
 });
 
@@ -85,7 +107,8 @@ test('an empty name is refused in the language of the page', async () => {
   await minji.openAccount('profile');
   await minji.page.locator('dialog input[name=display_name]').fill(' ');
   await minji.page.keyboard.press('Enter');
-  assert.doesNotMatch(await problemOf(minji), /[a-z]/);
+  assert.equal(await problemOf(minji), '눈에 보이는 이름을 1~64자로 써 주세요.');
+  assert.equal(await minji.page.locator('dialog input[name=display_name]').getAttribute('aria-invalid'), 'true');
   await minji.shot('empty-name-ko');
   await minji.closeDialogs();
 });
@@ -94,8 +117,7 @@ test('a refused message says why in the language of the page', async () => {
   const { minji } = people;
   await minji.openRoom(ROOM);
   await minji.say('casino');
-  const note = minji.page.locator('.failed-note');
-  assert.doesNotMatch(await note.textContent(), /[a-z]/);
+  await minji.page.locator('.failed-note').getByText('여기서 쓸 수 없는 단어가 있어요.').waitFor();
   await minji.shot('refused-message-ko');
 });
 
@@ -107,7 +129,7 @@ test('a suspended user reads why and until when', async () => {
   await host.post(`suspensions/${id('troll')}`, { for_ms: 7 * DAY_MS, reason: '도배' });
   await troll.page.locator('[data-do=ended]').getByText('이용이 정지됐어요').waitFor();
   await troll.logIn(id('troll'));
-  assert.match(await problemOf(troll), /^\d+년 \d+월 \d+일 .+까지 이용이 정지된 계정이에요\.[^a-z]*$/);
+  assert.match(await problemOf(troll), /^\d+년 \d+월 \d+일 .+까지 이용이 정지된 계정이에요\. 사유: 도배$/);
   await troll.shot('suspended-ko');
   await troll.context.close();
 });

@@ -54,6 +54,12 @@ test('each error of the server has a sentence, also from a node that gives no de
   assertSentences(names.filter((name) => !NOT_MET.includes(name)).map((name) => ({ name })));
 });
 
+test('each reason of the server has a sentence of its own', async () => {
+  const reasons = found(await read('node/protocol/src/error_reason.rs'), /^ +\w+ = "(\w+)";/gm);
+  assert.ok(reasons.length > 40);
+  assertSentences(reasons.map((reason) => ({ name: 'none', reason, limit: 3, user: 'jun', retryAfterMs: 9_000 })));
+});
+
 test('each error of the SDK and of the page has a sentence', async () => {
   const source = (await sources('sdk/typescript/src')) + (await sources('node/web/js'));
   const made = /(?:MadangError\(\{\s*name: |\b(?:refusal|temporaryError|failure|closedBy)\()'([a-z_]+)'/g;
