@@ -8,14 +8,14 @@ import { startTwoPeople } from './setup.mjs';
 
 const run = Date.now().toString(36);
 const id = (name) => `${name}-${run}`;
-const [ROOM, OTHER] = [`Yard ${run}`, `Kitchen ${run}`];
+const ROOM = `Yard ${run}`;
 const DAY_MS = 86_400_000;
 let people;
 
 before(async () => {
   people = await startTwoPeople({
     id,
-    titles: [ROOM, OTHER],
+    titles: [ROOM],
     locales: ['ko-KR', 'en-US'],
     settings: [`safety.admins=${id('minji')}`, 'safety.words=casino'],
   });
@@ -30,11 +30,11 @@ test('a forward shows the names of those whom it mentions', async () => {
   const { url, host, rooms, haru } = people;
   // Haru has never seen this name.
   const jiu = await signedUp(url, id('jiu'), '박지우');
-  await host.post(`rooms/${rooms[1]}/invite`, { user: id('jiu') });
-  await jiu.post(`rooms/${rooms[1]}/join`);
+  const { room } = await host.post('rooms', { kind: 'group', title: 'Kitchen', members: [id('jiu')] });
+  await jiu.post(`rooms/${room}/join`);
   const text = `ask @${id('jiu')}, not @nobody or @all`;
-  const { seq } = await host.post(`rooms/${rooms[1]}/messages`, { cid: 'a', text, mentions: { users: [id('jiu')] } });
-  await host.post(`rooms/${rooms[0]}/forwards`, { cid: 'b', from_room: rooms[1], from_seq: seq });
+  const { seq } = await host.post(`rooms/${room}/messages`, { cid: 'a', text, mentions: { users: [id('jiu')] } });
+  await host.post(`rooms/${rooms[0]}/forwards`, { cid: 'b', from_room: room, from_seq: seq });
   const named = 'ask @박지우, not @nobody or @all';
   await haru.page.locator('.room-item').filter({ hasText: ROOM }).getByText(named).waitFor();
   await haru.openRoom(ROOM);
