@@ -16,65 +16,52 @@ export interface ErrorFields {
   note?: string | null | undefined;
 }
 
-const DETAILS = ['field', 'limit', 'user', 'note'] as const;
+/** The fields that only some errors have. */
+const DETAILS = ['length', 'reason', 'field', 'limit', 'user', 'note'] as const;
 
 /**
  * A refusal by the server, or an error of the client. `name` says which one: the server's are in docs/protocol.md, the
  * client's in the README.
  */
 export class MadangError extends Error {
+  // With `declare` they cost a closed button no bytes.
   /** The number of a server's error, or the close code that led to `logged_out` or `refused`. Else it is 0. */
-  readonly code: number;
+  declare readonly code: number;
   /** Whether the same may succeed later. */
-  readonly temporary: boolean;
+  declare readonly temporary: boolean;
   /** How long the server wants the client to wait, or 0. */
-  readonly retryAfterMs: number;
+  declare readonly retryAfterMs: number;
   /** The status of an answer over HTTP, or 0. */
-  readonly status: number;
+  declare readonly status: number;
   /** Of `wrong_offset`: the byte from which to send again. */
-  readonly length: number | undefined;
+  declare readonly length: number | undefined;
   /** The cause, if the error has several, such as `room_full`. */
-  readonly reason: string | undefined;
+  declare readonly reason: string | undefined;
   /** The field of the request that is wrong. */
-  declare readonly field?: string;
+  declare readonly field: string | undefined;
   /** The limit that is reached. */
-  declare readonly limit?: number;
+  declare readonly limit: number | undefined;
   /** The user whom it is about. */
-  declare readonly user?: string;
+  declare readonly user: string | undefined;
   /** What the staff, or the operator's content hook, gave as the reason. */
-  declare readonly note?: string;
+  declare readonly note: string | undefined;
 
   constructor(fields: ErrorFields) {
-    const { name, message, code = 0, temporary = false, retry_after_ms = 0, status = 0, length, reason } = fields;
-    super(message);
-    this.name = name;
-    this.code = code;
-    this.temporary = temporary;
-    this.retryAfterMs = retry_after_ms;
-    this.status = status;
-    this.length = length;
-    this.reason = reason ?? undefined;
-    Object.assign(this, detailsOf(fields));
+    super(fields.message);
+    this.name = fields.name;
+    this.code = fields.code ?? 0;
+    this.temporary = fields.temporary ?? false;
+    this.retryAfterMs = fields.retry_after_ms ?? 0;
+    this.status = fields.status ?? 0;
+    for (const each of DETAILS) (this as Record<typeof each, unknown>)[each] = fields[each] ?? undefined;
   }
 }
 
-/** Those that it has. */
-const detailsOf = (error: Pick<ErrorFields, (typeof DETAILS)[number]>) =>
-  Object.fromEntries(DETAILS.filter((name) => name in error).map((name) => [name, error[name]]));
-
 /** @internal The error for another tab, where `new MadangError` makes it again. As a method, a closed button would load it. */
 export function fieldsOf(error: MadangError): ErrorFields {
-  const { name, message, code, temporary, retryAfterMs: retry_after_ms, length, reason } = error;
-  return {
-    name,
-    message,
-    code,
-    temporary,
-    retry_after_ms,
-    ...(length !== undefined && { length }),
-    ...(reason && { reason }),
-    ...detailsOf(error),
-  };
+  const { name, message, code, temporary, retryAfterMs: retry_after_ms } = error;
+  const details = DETAILS.filter((each) => error[each] !== undefined).map((each) => [each, error[each]] as const);
+  return { name, message, code, temporary, retry_after_ms, ...Object.fromEntries(details) };
 }
 
 export const offline = () =>

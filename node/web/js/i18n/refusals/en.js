@@ -52,7 +52,6 @@ export default {
   not_staff: 'Your role on this server doesn’t allow this. Ask an admin.',
   of_staff: 'This person is on the staff. An admin must remove them from it first.',
   'of_staff.appoint': 'You are the only admin. Make someone else an admin first.',
-  'of_staff.dismiss': 'You are the only admin. Make someone else an admin first.',
   'of_staff.delete_account': 'You are the only admin. Make someone else an admin first.',
   'feature_off.delete_account': 'Messages can’t be deleted with an account here.',
   report_taken: 'Someone else is handling this report.',

@@ -51,7 +51,6 @@ export default {
   not_staff: '이 서버에서 내 역할로는 할 수 없어요. 관리자에게 요청해 주세요.',
   of_staff: '운영진이에요. 먼저 관리자가 운영진에서 해임해야 해요.',
   'of_staff.appoint': '관리자가 나뿐이에요. 먼저 다른 사람을 관리자로 임명해 주세요.',
-  'of_staff.dismiss': '관리자가 나뿐이에요. 먼저 다른 사람을 관리자로 임명해 주세요.',
   'of_staff.delete_account': '관리자가 나뿐이에요. 먼저 다른 사람을 관리자로 임명해 주세요.',
   'feature_off.delete_account': '여기서는 계정과 함께 메시지를 지울 수 없어요.',
   report_taken: '다른 사람이 맡은 신고예요.',
