@@ -44,10 +44,7 @@ const store = {
 };
 
 const app = {
-  call: tellingChanges(
-    store,
-    withSentences(withFreshProof(createUserCall(client), () => ownToken)),
-  ),
+  call: tellingChanges(store, withSentences(withFreshProof(createUserCall(client), () => ownToken))),
   store,
   /** Lists here show people by their letter. */
   pictureOf: () => null,
