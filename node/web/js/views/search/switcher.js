@@ -106,7 +106,7 @@ export function roomRow(app, room) {
     roomAvatar(app, room, name, room.peer && presenceOf(state, room.peer.user)),
     h('strong', {}, name),
     room.secret && secretMark(),
-    room.peer && h('small', {}, `@${room.peer.user}`),
+    room.peer && room.closed !== 'deleted' && h('small', {}, `@${room.peer.user}`),
     !room.my && h('small', {}, t('room.notJoined')),
     unread > 0 && h('span', { class: 'badge', 'aria-label': t('rooms.unread', { n: unread }) }, String(unread)),
   ].filter(Boolean);
