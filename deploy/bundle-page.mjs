@@ -43,6 +43,18 @@ const SECRET_EXPORTS = "export * from './secret.js';";
 const KEYS_EXPORTS = `export { eraseKeys, openDevice } from './secret/device.js';
 export { indexedDbSecrets } from './secret/indexed-db.js';
 export { Records } from './secret/records.js';`;
+/** The functions with which ts-mls builds its encoders and decoders. */
+const CODEC_BUILDERS = `encode contramapBufferEncoders? (?:optional|varLenType|base64Record|numberRecord|bigintMap)Encoder
+mapDecoders?(?:Option)? (?:flatMap|or)Decoder decode(?:Optional|VarLenType|Base64Record|NumberRecord|BigintMap)
+enumNumberToKey openEnumNumber(?:ToKey|Encoder)`;
+const CODEC_CALLS = new RegExp(`(?<=[=(,[])(?:${CODEC_BUILDERS.replace(/\s/g, '|')})\\(`, 'g');
+/**
+ * Properties that a closed button of `<madang-chat>` has under short names: of the element's frame, and of the socket in it.
+ * None of them may be on an object that goes to another script, or comes from one.
+ */
+const ELEMENT_NAMES = /^(tell|hear|place|loaded)$/;
+const SOCKET_NAMES =
+  /^(socket|connection|recount|command|frames|frameBytesMax|silentMs|isIdle|sentAt|movedAt|operation|timer|take|pushed|onOpen|onPush|onClose)$/;
 const PREACT = path.join(ROOT, 'tests/browser/node_modules/preact');
 const PREACT_EXPORTS = `export { Fragment, h, render } from 'preact';
 export { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';`;
@@ -103,8 +115,35 @@ async function sdk(contents, options = {}) {
  * ts-mls builds an encoder and a decoder for each of its types when it loads, and making keys needs few of them. The functions
  * that build them have no effects, and with this mark the page's bundle drops the unused calls.
  */
-const withPureCodecs = (code) =>
-  Buffer.from(`${code}`.replace(/(?<=[=(,[])(?:encode|contramapBufferEncoders?|mapDecoders?)\(/g, '/*@__PURE__*/$&'));
+const withPureCodecs = (code) => Buffer.from(`${code}`.replace(CODEC_CALLS, '/*@__PURE__*/$&'));
+
+/**
+ * Making keys takes signatures, a hash and key pairs. ts-mls would also bring encryption and the other cipher suites.
+ * tests/browser/unit/sdk-keys.test.mjs uses such keys with the whole of it.
+ */
+const onlyKeyPairs = {
+  name: 'only-key-pairs',
+  setup(plugin) {
+    const contents = `import { DhkemX25519HkdfSha256 } from '@hpke/core';
+import { makeHashImpl } from './implementation/default/makeHashImpl.js';
+import { makeNobleSignatureImpl } from './implementation/default/makeNobleSignatureImpl.js';
+export async function getCiphersuiteImpl({ name, hash, signature, hpke }) {
+  if (hpke.kem !== 'DHKEM-X25519-HKDF-SHA256') throw new Error('not bundled');
+  const kem = new DhkemX25519HkdfSha256();
+  return {
+    name,
+    hash: makeHashImpl(crypto.subtle, hash),
+    signature: await makeNobleSignatureImpl(signature),
+    hpke: {
+      generateKeyPair: () => kem.generateKeyPair(),
+      exportPublicKey: async (key) => new Uint8Array(await kem.serializePublicKey(key)),
+      exportPrivateKey: async (key) => new Uint8Array(await kem.serializePrivateKey(key)),
+    },
+  };
+}`;
+    plugin.onLoad({ filter: /\bcrypto.getCiphersuiteImpl\.js$/ }, () => ({ contents }));
+  },
+};
 
 /** Preact as one module, with its licence. Browsers find no package by its name. */
 async function preact() {
@@ -150,9 +189,13 @@ const wholeMain = {
 function linked(main, chat) {
   const [exports, given] = /export\{([^}]+)\};\s*$/.exec(main);
   const [imports, taken] = /^import\{([^}]+)\}from"[^"]+";/.exec(chat);
+  const pairsOf = (list) => list.split(',').map((each) => [each.split(' as ')[0], each.split(' as ').at(-1)]);
+  const localNames = new Map(pairsOf(taken));
+  // In a list they need no names.
+  const shared = pairsOf(given).filter(([, name]) => localNames.has(name));
   return [
-    `${SHARED_CODE}=()=>({${given.replace(/([\w$]+) as ([\w$]+)/g, '$2:$1')}});${main.slice(0, -exports.length)}`,
-    `const{${taken.replaceAll(' as ', ':')}}=${SHARED_CODE}();${chat.slice(imports.length)}`,
+    `${SHARED_CODE}=()=>[${shared.map(([value]) => value)}];${main.slice(0, -exports.length)}`,
+    `const[${shared.map(([, name]) => localNames.get(name))}]=${SHARED_CODE}();${chat.slice(imports.length)}`,
   ];
 }
 
@@ -246,7 +289,13 @@ function compressed(bytes, before) {
 async function embedded(page) {
   const contents = `import { defineMadangChat } from './element.js';
 defineMadangChat(document.currentScript ? new URL('.', document.currentScript.src).href : '');`;
-  const element = await build({ ...OPTIONS, stdin: { contents, resolveDir: SDK }, format: 'iife', outdir: DIST });
+  const element = await build({
+    ...OPTIONS,
+    stdin: { contents, resolveDir: SDK },
+    format: 'iife',
+    outdir: DIST,
+    mangleProps: ELEMENT_NAMES,
+  });
   const files = { 'embed.js': element.outputFiles[0].text };
   const add = async (name, source, ending, options) => {
     const [{ text }] = await scripts(source, options);
@@ -262,7 +311,7 @@ defineMadangChat(document.currentScript ? new URL('.', document.currentScript.sr
   };
   const data = Object.entries({ ...page, ...own }).map(([name, file]) => `data-${name}="${file}"`);
   // It stands in the page, which saves a closed button a request. The node's policy allows it by its hash.
-  const [{ text: start }] = await scripts('js/embed/start.js');
+  const [{ text: start }] = await scripts('js/embed/start.js', { mangleProps: SOCKET_NAMES });
   files['embed.hash'] = `'sha256-${createHash('sha256').update(start).digest('base64')}'`;
   files['embed.html'] = (await read('embed.html'))
     .toString()
@@ -324,7 +373,10 @@ const secret = { plugins: [sharedErrors, correctedMls], banner: { js: await mlsL
 for (const [name, bytes] of [
   ['js/sdk.js', await sdk(SDK_EXPORTS)],
   ['js/sdk-secret.js', await sdk(SECRET_EXPORTS, secret)],
-  ['js/sdk-keys.js', withPureCodecs(await sdk(KEYS_EXPORTS, secret))],
+  [
+    'js/sdk-keys.js',
+    withPureCodecs(await sdk(KEYS_EXPORTS, { ...secret, plugins: [...secret.plugins, onlyKeyPairs] })),
+  ],
   ['js/preact.js', await preact()],
 ]) {
   if (!isCheck) await writeFile(path.join(SOURCES, name), bytes);

@@ -10,6 +10,7 @@ export { withSecretFiles } from './sync/secret-files.js';
 export { createSender } from './sync/sender.js';
 export { createUploader } from './sync/uploader.js';
 export { createWebPreviews } from './sync/web-previews.js';
+export { plainText } from './text/plain-text.js';
 export { accountDialog } from './views/accounts/account.js';
 export { welcomeAdmin } from './views/accounts/invitations.js';
 export { createVoicePlayer } from './views/files/voice-player.js';

@@ -126,6 +126,7 @@ const app = {
     registration: () => worker.registration,
     registered: worker.registered,
     notes: () => notes,
+    plainText: (text) => chat.plainText(text),
   }),
   ...sessionServices(),
   call: tellingChanges(store, userCall),

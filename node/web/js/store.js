@@ -6,6 +6,7 @@ import { blocked } from './state/blocked.js';
 import { contacts } from './state/contacts.js';
 import { drafts } from './state/drafts.js';
 import { inbox } from './state/inbox.js';
+import { webPreviews } from './state/loaded-previews.js';
 import { notices } from './state/notice.js';
 import { outbox } from './state/outbox.js';
 import { people } from './state/people.js';
@@ -25,7 +26,6 @@ import { sections } from './state/sections.js';
 import { timelines } from './state/timeline.js';
 import { uploads } from './state/uploads.js';
 import { waiting } from './state/waiting.js';
-import { webPreviews } from './state/web-previews.js';
 
 export const EMPTY = Object.freeze({
   /** The profile of the user, or null before it is loaded. */

@@ -6,8 +6,6 @@ import { shownText } from '../text/unfinished.js';
 import { isWriting } from './messages.js';
 import { isSecretRoom } from './secret.js';
 
-/** Far more links than the page shows at a time. The oldest are forgotten. */
-const KEPT = 1_000;
 /** These show what they are about themselves. */
 const WITHOUT = new Set(['image', 'voice', 'file', 'opaque']);
 
@@ -30,18 +28,3 @@ export function previewOf({ webPreviews, rooms }, message) {
   const link = webPreviews === null || isSecretRoom({ rooms }, message.room) ? null : linkIn(message);
   return link === null ? null : webPreviews.get(link.text);
 }
-
-export const webPreviews = {
-  /** The user switches previews on or off in this browser. */
-  web_previews_switched: (state, { on }) => ({
-    ...state,
-    webPreviews: on && state.offersWebPreviews ? new Map() : null,
-  }),
-
-  web_preview_loaded(state, { link, preview }) {
-    if (state.webPreviews === null) return state;
-    const known = new Map(state.webPreviews).set(link, preview);
-    if (known.size > KEPT) known.delete(known.keys().next().value);
-    return { ...state, webPreviews: known };
-  },
-};

@@ -5,7 +5,6 @@ import { notifies } from '../browser-storage.js';
 import { chime } from '../chime.js';
 import { currentLanguage } from '../i18n/index.js';
 import { inTurn, SHOWN_CHANNEL } from '../notification-list.js';
-import { plainText } from '../text/plain-text.js';
 import { createEndedNotifications } from './ended-notifications.js';
 import { permission, subscriptionOf, unsubscribe } from './push-subscription.js';
 
@@ -19,7 +18,7 @@ const PERSONAL = new Set(['direct', 'mention', 'reply']);
 const COUNT = /\n(?:(\d+) unread|안 읽은 메시지 (\d+)개)$/;
 
 /** The server's text as `{ words, unread, body }`: without marks, the number of unread messages, and both in two lines. */
-function partsOf(text = '') {
+function partsOf(plainText, text = '') {
   const [line = '', english, korean] = COUNT.exec(text) ?? [];
   const words = plainText(text.slice(0, text.length - line.length));
   return { words, unread: Number(english ?? korean ?? 0), body: words + line };
@@ -27,9 +26,10 @@ function partsOf(text = '') {
 
 /**
  * `registration()` is the worker's, or null. `registered()` resolves with it once the worker had time to start.
- * `notes()` shows notifications inside the page (views/notifications/note.js).
+ * `notes()` shows notifications inside the page (views/notifications/note.js). `plainText` is that of
+ * text/plain-text.js, which the login form does not load.
  */
-export function createNotifications(store, call, { registration, registered, notes }) {
+export function createNotifications(store, call, { registration, registered, notes, plainText }) {
   const ended = createEndedNotifications(store, call, registration);
   // Push services hand over what they have kept after the page has connected.
   if (globalThis.document) new BroadcastChannel(SHOWN_CHANNEL).onmessage = ended.check;
@@ -91,7 +91,7 @@ export function createNotifications(store, call, { registration, registered, not
   }
 
   async function notificationHeard(push) {
-    const notification = { ...push, ...partsOf(push.text) };
+    const notification = { ...push, ...partsOf(plainText, push.text) };
     const { id, badge, reason } = notification;
     inboxHeard({ unread: badge });
     // This device knows of its own login.
@@ -108,7 +108,7 @@ export function createNotifications(store, call, { registration, registered, not
 
   /** What is shown with its tag gets other words, or goes. What the user has put away does not come back. */
   async function changeHeard(push) {
-    const notification = { ...push, ...partsOf(push.text) };
+    const notification = { ...push, ...partsOf(plainText, push.text) };
     const { id, tag, closed } = notification;
     notes().change(notification);
     if (!(await claim(id))) return;
