@@ -68,9 +68,11 @@ before(async () => {
   await untilDevice(minji);
   await page.locator('[data-do=new-room]').click();
   await page.locator('[data-do=new-secret]').click();
-  await page.locator('dialog input[name=kind][value=group]').check();
-  await page.locator('dialog input[name=title]').fill('Cellar');
-  await page.locator('dialog [type=submit]').click();
+  // The dialog before it is closed, but may still be in the document.
+  const dialog = page.locator('dialog[open]');
+  await dialog.locator('input[name=kind][value=group]').check();
+  await dialog.locator('input[name=title]').fill('Cellar');
+  await dialog.locator('[type=submit]').click();
   await page.locator('[data-do=safety]').waitFor();
 });
 

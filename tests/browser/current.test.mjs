@@ -276,8 +276,8 @@ test('a start without a connection shows what the device has, and the picture co
   await Promise.all([untilDevice(minji), untilDevice(other)]);
   await press('new-room');
   await press('new-secret');
-  await page.locator('dialog input[name=with]').fill('haru');
-  await page.locator('dialog [type=submit]').click();
+  await page.locator('dialog[open] input[name=with]').fill('haru');
+  await page.locator('dialog[open] [type=submit]').click();
   await page.locator('[data-do=safety]').waitFor();
   await page.locator('.composer input[type=file]').first().setInputFiles(picture('plum.png'));
   await page.locator('.attachment').waitFor();
