@@ -91,7 +91,7 @@ test('an upload goes on after a reload', async () => {
 });
 
 test('a refused file says why and can be tried again', async () => {
-  const problem = { title: 'content_refused', detail: 'no programs, please', temporary: false };
+  const problem = { title: 'content_refused', detail: 'refused', note: 'no programs, please', temporary: false };
   const answer = { status: 422, contentType: 'application/problem+json', body: JSON.stringify(problem) };
   await haru.page.route(/files\?name/, (route) => route.fulfill(answer));
   await sendWith(haru, 'look at this', picture('a.png'));

@@ -51,13 +51,11 @@ test('a user sets it up, saves the recovery codes, renews them and turns it off'
   await haru.sees('You have 10 recovery codes left');
   await assert.rejects(site.logIn('haru'), /code_required/);
 
-  const button = await haru.page.locator('[data-do=end-factor]').elementHandle();
   await haru.press('second-factor');
   await haru.check('factor-renew');
   await haru.enter({ password, code: codes[0] });
   const renewed = await shownCodes(haru);
   await haru.press('codes-kept');
-  await haru.page.waitForFunction((old) => !old.isConnected, button);
   await haru.press('end-factor');
   await haru.enter({ password, code: codes[1] });
   await haru.sees('This code is wrong');

@@ -184,7 +184,11 @@ impl FakeCluster {
                         None => {}
                     }
                 }
-                PresenceOp::WentOffline { last_active_ms } => row.last_active_ms = last_active_ms,
+                // As in the rules, this makes no event.
+                PresenceOp::WentOffline { last_active_ms } => {
+                    row.last_active_ms = last_active_ms;
+                    return;
+                }
             }
             row.clone()
         };

@@ -39,7 +39,7 @@ macro_rules! lookup {
     ($(#[$doc:meta])* $name:ident version $version:literal ($readers:ident, $args:tt: $Args:ty, $key:tt: $Key:ty) -> $Found:ty $read:block) => {
         $(#[$doc])*
         pub(crate) const $name: crate::lookups::Lookup<$Args, $Key, $Found> = crate::lookups::Lookup {
-            id: crate::lookups::LookupId { name: stringify!($name), version: $version },
+            id: crate::lookups::LookupVersion { name: stringify!($name), version: $version },
             read: |$readers, $args, $key| Box::pin(async move $read),
         };
         inventory::submit!(crate::lookups::ServedLookup($name.id, |readers, input| $name.serve(readers, input)));
@@ -51,14 +51,14 @@ type ReadOne<A, K, F> = for<'a> fn(&'a ShardReaders, &'a A, &'a K) -> BoxFuture<
 
 /// What two nodes must agree on. No two lookups have the same name.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct LookupId {
+pub(crate) struct LookupVersion {
     pub(crate) name: &'static str,
     pub(crate) version: u32,
 }
 
 /// A function of arguments `A`, which all keys share, and of one key `K`. It should read only the rows of the key's shard.
 pub(crate) struct Lookup<A, K, F> {
-    pub(crate) id: LookupId,
+    pub(crate) id: LookupVersion,
     pub(crate) read: ReadOne<A, K, F>,
 }
 
@@ -190,7 +190,7 @@ impl ShardReaders {
     async fn results_from<F: Portable>(
         &self,
         node: u64,
-        id: LookupId,
+        id: LookupVersion,
         input: Option<Bytes>,
     ) -> Vec<Option<F>> {
         let encoded = self.request(node, id, input).await.unwrap_or_default();
@@ -202,8 +202,8 @@ impl ShardReaders {
         results
     }
 
-    async fn request(&self, node: u64, id: LookupId, input: Option<Bytes>) -> Option<EncodedResults> {
-        let LookupId { name, version } = id;
+    async fn request(&self, node: u64, id: LookupVersion, input: Option<Bytes>) -> Option<EncodedResults> {
+        let LookupVersion { name, version } = id;
         let request = LookupRequest {
             version,
             name: name.to_owned(),
@@ -238,7 +238,7 @@ type EncodedResults = Vec<Option<Bytes>>;
 
 /// The id of a [`Lookup`], and its [`serve`](Lookup::serve).
 pub(crate) struct ServedLookup(
-    pub(crate) LookupId,
+    pub(crate) LookupVersion,
     pub(crate) for<'a> fn(&'a ShardReaders, Bytes) -> BoxFuture<'a, Option<EncodedResults>>,
 );
 inventory::collect!(ServedLookup);
@@ -308,7 +308,7 @@ mod tests {
     fn a_lookup_is_served_only_in_its_own_version() {
         let ids = Vec::from_iter(inventory::iter::<ServedLookup>().map(|lookup| lookup.0));
         assert!(!ids.is_empty());
-        for LookupId { name, version } in ids {
+        for LookupVersion { name, version } in ids {
             assert!(served(name, version).is_some(), "{name}");
             assert!(served(name, version - 1).is_none(), "{name}");
             assert!(served(name, version + 1).is_none(), "{name}");

@@ -24,18 +24,18 @@ const KEPT_FOR: Duration = Duration::from_secs(2);
 type KeptConversation = Cell<Option<(String, Conversation)>>;
 
 thread_local! {
-    static KEPT: RefCell<HashMap<NextPoll, Weak<KeptConversation>>> = RefCell::default();
+    static KEPT: RefCell<HashMap<PollKey, Weak<KeptConversation>>> = RefCell::default();
 }
 
 /// The poll that may go on with a session.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(super) struct NextPoll {
+pub(super) struct PollKey {
     /// Simulated nodes share a thread.
     node: usize,
     caller: Caller,
 }
 
-impl NextPoll {
+impl PollKey {
     pub(super) fn new(parts: &Arc<SessionParts>, caller: &Caller) -> Self {
         Self { node: Arc::as_ptr(parts).addr(), caller: caller.clone() }
     }

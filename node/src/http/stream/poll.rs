@@ -17,7 +17,7 @@ use serde_json::value::RawValue;
 use tokio::time::{Instant, sleep, timeout_at};
 use utoipa::ToSchema;
 
-use super::kept::NextPoll;
+use super::kept::PollKey;
 use super::listener::Listener;
 use super::{caller, events, query, sessions};
 use crate::edge::input_ended;
@@ -106,7 +106,7 @@ async fn answer(request: &HttpRequest, state: &HttpState) -> Result<Polled, ApiE
     };
     let Some(cursor) = cursor else { return open(None).await?.opened().await };
     let may_keep = wait_ms >= KEPT_FROM_WAIT_MS;
-    let kept = if may_keep { NextPoll::new(&parts, &caller).take(&cursor) } else { None };
+    let kept = if may_keep { PollKey::new(&parts, &caller).take(&cursor) } else { None };
     let (mut conversation, mut polled) = if let Some(conversation) = kept {
         conversation.listener.mark_alive();
         (conversation, Polled::nothing(cursor))
@@ -139,7 +139,7 @@ async fn answer(request: &HttpRequest, state: &HttpState) -> Result<Polled, ApiE
         };
     }
     if may_keep && polled.has_resumed() {
-        NextPoll::new(&parts, &caller).keep(&polled.cursor, conversation);
+        PollKey::new(&parts, &caller).keep(&polled.cursor, conversation);
     }
     Ok(polled)
 }
