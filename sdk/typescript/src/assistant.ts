@@ -73,7 +73,8 @@ async function questionIn(client: Bot, event: Event): Promise<MessageEvent | und
     message = events.find(({ seq }) => seq === event.target);
   }
   if (message?.kind !== 'message') return undefined;
-  return message.bot || message.webhook || message.imported || message.deleted ? undefined : message;
+  const isOld = message.imported || message.imported_id;
+  return message.bot || message.webhook || isOld || message.deleted ? undefined : message;
 }
 
 async function* only(text: string): AsyncIterable<string> {

@@ -56,7 +56,12 @@ function counted(event: MessageEvent): Counted {
     ...(reply !== undefined && { reply }),
     ...(mentions !== undefined && { mentions }),
     ...(live !== undefined && { live }),
-    readsRoom: !isOnlyInThread(event) && event.forward === undefined && !event.server && !event.keep_unread,
+    readsRoom:
+      !isOnlyInThread(event) &&
+      event.forward === undefined &&
+      !event.server &&
+      !event.keep_unread &&
+      !event.imported_id,
   };
 }
 

@@ -89,7 +89,7 @@ test('an assistant answers people only, in their thread, and outlives errors', a
   const errors = [];
   const answer = ({ text }) => (text === 'throw' ? assert.fail('no model') : text !== 'silent' && `re ${text}`);
   answerMessages(client, answer, { onError: ({ message }) => errors.push(message) });
-  for (const who of [{ bot: true }, { user: '_server' }, { webhook: {} }, { imported: true }])
+  for (const who of [{ bot: true }, { user: '_server' }, { webhook: {} }, { imported: true }, { imported_id: '7' }])
     node.log({ text: 'no', ...who });
   node.refuse = (name) => name === 'send' && 'blocked';
   for (const text of ['silent', 'throw', 'refused']) node.log({ text });

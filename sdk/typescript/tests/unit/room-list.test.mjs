@@ -32,6 +32,9 @@ test('what was imported is never unread, nor does it read what is', () => {
   assert.equal(rooms.get('r').last_seq, 8);
   rooms.apply(message(9));
   assert.equal(unread(), 2);
+  rooms.apply(message(10, { imported_id: 'a' }));
+  rooms.apply(message(11, { imported_id: 'b', user: 'minji' }));
+  assert.equal(unread(), 3, 'one that came with read markers counts, and only these markers read');
 });
 
 test('the last line of a room is no reply that stands only in a thread, and follows what becomes of it', () => {
