@@ -78,7 +78,7 @@ impl OwnFile {
 
     pub(super) fn read(mut source: BulkSource) -> Result<Self, ImportError> {
         let (mut header, mut users, mut sorter) =
-            (None::<HeaderLine>, BTreeMap::new(), LineSorter::new(RUN_BYTES)?);
+            (None::<HeaderLine>, BTreeMap::<String, (u64, UserLine)>::new(), LineSorter::new(RUN_BYTES)?);
         let mut lines = source.lines()?;
         while let Some(text) = lines.read()? {
             if text.len() > LINE_BYTES_MAX {
@@ -95,7 +95,11 @@ impl OwnFile {
                     return Err(lines.refusal("the first line must have the `type` madang".to_owned()));
                 }
                 (TransferLine::User(user), _) => {
-                    users.insert(user.id.0.clone(), (lines.number, *user));
+                    let user = match users.get(&user.id.0) {
+                        Some((_, earlier)) => updated_user(earlier, &user),
+                        None => *user,
+                    };
+                    users.insert(user.id.0.clone(), (lines.number, user));
                 }
                 (line, Some(header)) => add_sorted(&mut sorter, header, lines.number, &line, text)?,
             }
@@ -173,6 +177,30 @@ fn begins_with_header(source: &mut BulkSource) -> bool {
     let Ok(Some(text)) = source.lines().and_then(|mut lines| lines.read()) else { return false };
     let first = serde_json::from_str::<serde_json::Value>(madang_text::trim(&text));
     first.is_ok_and(|first| first.get("type").is_some_and(|kind| kind == PROGRAM))
+}
+
+/// A second line of a user does what it would do in a later file: what it leaves out stays.
+fn updated_user(earlier: &UserLine, later: &UserLine) -> UserLine {
+    let has_way_in = later.subject.is_some() || later.openid_subject.is_some() || later.mail.is_some();
+    let way_in = if has_way_in { later } else { earlier };
+    let suspension = if later.suspended || later.suspended_until_ms.is_some() { later } else { earlier };
+    UserLine {
+        id: later.id.clone(),
+        user_name: later.user_name.as_ref().or(earlier.user_name.as_ref()).cloned(),
+        display_name: later.display_name.as_ref().or(earlier.display_name.as_ref()).cloned(),
+        subject: way_in.subject.clone(),
+        openid_subject: way_in.openid_subject.clone(),
+        mail: way_in.mail.clone(),
+        password_hash: later.password_hash.as_ref().or(earlier.password_hash.as_ref()).cloned(),
+        custom: later.custom.as_ref().or(earlier.custom.as_ref()).cloned(),
+        may: later.may.as_ref().or(earlier.may.as_ref()).cloned(),
+        hides_reading: later.hides_reading || earlier.hides_reading,
+        hides_from_search: later.hides_from_search || earlier.hides_from_search,
+        suspended: suspension.suspended,
+        suspended_until_ms: suspension.suspended_until_ms,
+        suspended_reason: suspension.suspended_reason.clone(),
+        deleted: later.deleted || earlier.deleted,
+    }
 }
 
 /// An id has no control characters, so a tab ends it.

@@ -77,6 +77,22 @@ fn a_line_that_does_not_fit_the_others_is_named_with_its_cause() {
 }
 
 #[test]
+fn a_second_line_of_a_user_keeps_what_it_leaves_out() {
+    let user = |lines: &[Value]| read_own(&file_of(lines)).unwrap().unwrap().users["1"].1.clone();
+    let whole = |name: &str| {
+        json!({ "type": "user", "id": 1, "user_name": "minji", "display_name": name, "subject": "7", "custom": { "a": 1 },
+                "may": ["rename"], "hides_reading": true, "suspended": true, "suspended_reason": "spam", "deleted": true })
+    };
+    let bare = json!({ "type": "user", "id": 1 });
+    let renamed = json!({ "type": "user", "id": 1, "display_name": "Min" });
+    assert_eq!(user(&[whole("Minji"), bare.clone()]), user(&[whole("Minji")]));
+    assert_eq!(user(&[bare, whole("Minji")]), user(&[whole("Minji")]));
+    assert_eq!(user(&[whole("Minji"), renamed]), user(&[whole("Min")]));
+    let by_mail = user(&[whole("Minji"), json!({ "type": "user", "id": 1, "mail": "minji@example.org" })]);
+    assert!(by_mail.mail.is_some() && by_mail.subject.is_none(), "a user has one way in");
+}
+
+#[test]
 fn a_file_reads_the_same_however_it_was_saved() {
     let (folder, clean) = (tempfile::tempdir().unwrap(), file_of(&known()));
     let open = |bytes: &[u8]| {
