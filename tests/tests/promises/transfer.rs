@@ -269,3 +269,25 @@ async fn a_later_file_finds_its_users_by_their_ids_and_brings_nothing_of_an_eras
     assert_eq!(lines.iter().find(|line| line["id"] == "21").unwrap()["user"], "minji");
     assert_eq!(lines.iter().filter(|line| line["type"] == "user").count(), 2);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_later_file_deletes_a_message_of_a_deleted_account() {
+    let folder = TempDir::new().unwrap();
+    let (cluster, folder) = (cluster(1, folder.path()).await, folder.path());
+    let run = |is_user_deleted: bool, is_message_deleted: bool| {
+        let lines = [
+            json!({ "type": "madang", "version": 1, "source": "shop" }),
+            json!({ "type": "user", "id": "jun", "deleted": is_user_deleted }),
+            json!({ "type": "room", "id": "r", "kind": "group" }),
+            json!({ "type": "message", "room": "r", "id": 1, "at_ms": 1_700_000_000_000_u64, "user": "jun", "text": "hi",
+                    "deleted": is_message_deleted }),
+        ];
+        let path = folder.join("history.jsonl");
+        fs::write(&path, lines.iter().map(|line| format!("{line}\n")).collect::<String>()).unwrap();
+        import(&cluster, &path)
+    };
+    let report = run(true, false);
+    assert!(report.contains("1 new message,"), "{report}");
+    let report = run(false, true);
+    assert!(report.contains("0 new messages, 0 edited, 1 deleted"), "{report}");
+}

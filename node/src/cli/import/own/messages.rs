@@ -14,9 +14,10 @@ pub(super) fn key_of(id: &SourceId) -> ImportKey {
     ImportKey::Id(id.0.clone())
 }
 
-/// `None`: its author is forgotten.
+/// `None`: its author is forgotten. A deletion counts even then, without the author, since the message may be here.
 pub(super) fn merged(line: &MessageLine, accounts: &FileAccounts) -> Option<MergedMessage> {
     let user = match (&line.user, &line.webhook) {
+        (Some(id), _) if line.deleted => accounts.author(id).unwrap_or_else(UserId::of_server),
         (Some(id), _) => accounts.author(id)?,
         (None, Some(_)) => UserId::of_webhooks(),
         (None, None) => UserId::of_server(),
