@@ -16,6 +16,9 @@ use crate::import::memory::{check_memory, memory_max, memory_of};
 use crate::import::names::one_line;
 use crate::import::slack::SlackExport;
 
+/// The first two bytes of gzip, of which the second is no UTF-8.
+const GZIP_AS_TEXT: &str = "\u{1f}\u{fffd}";
+
 pub(super) struct BulkSource {
     files: ExportFiles,
     /// Which of them has the lines.
@@ -68,7 +71,11 @@ impl BulkSource {
         // A pipe is not looked into, since it can be read only once.
         let head = if path.is_file() { head_of(&mut files, 0) } else { String::new() };
         refuse_other_program(&files.shown(0), &head)?;
-        if is_other_json(&head) {
+        if head.starts_with(GZIP_AS_TEXT) {
+            let why = "it is packed with gzip, and must be unpacked first";
+            return Err(ImportError::Unknown { file: path.to_owned(), why });
+        }
+        if is_other_json(&head) || begins_with(&head, r#"[{"type":"madang""#) {
             let why = "it is one JSON document, where JSON Lines has a whole object on each line";
             return Err(ImportError::Unknown { file: path.to_owned(), why });
         }

@@ -148,9 +148,13 @@ mod tests {
 
     #[test]
     fn the_refusal_of_an_unknown_file_names_the_formats() {
-        for (text, why) in
-            [("{\n  \"participants\": []\n}\n", "one JSON document"), ("Jun: hi\n", "not understood")]
-        {
+        let files: [(&[u8], &str); 4] = [
+            (b"{\n  \"participants\": []\n}\n", "one JSON document"),
+            (b"[\n  {\n    \"type\": \"madang\"\n  }\n]\n", "one JSON document"),
+            (b"\x1f\x8b\x08\0\0\0\0\0\0\x03", "packed with gzip"),
+            (b"Jun: hi\n", "not understood"),
+        ];
+        for (text, why) in files {
             let folder = tempfile::tempdir().unwrap();
             let file = folder.path().join("chat");
             fs::write(&file, text).unwrap();
