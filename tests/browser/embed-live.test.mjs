@@ -154,6 +154,35 @@ test('a message without a connection stays in its field', async () => {
   assert.equal(await haru.chat.locator('input[name=text]').inputValue(), 'Is anybody there?');
 });
 
+test('slow mode also tells of a wait that began in another window', async (t) => {
+  const slowMode = (slow_mode_s) => host.patch(`rooms/${room}`, { slow_mode_s });
+  const own = await signedUp(node.url, 'sora', 'Sora');
+  await own.post(`rooms/${room}/join`);
+  const sora = await viewer({ phone: true });
+  t.after(() => Promise.all([sora.context.close(), slowMode(0)]));
+  await sora.page.route('**/chat-token', (route) => route.fulfill({ body: own.token }));
+  async function openAnew(seconds) {
+    await slowMode(seconds);
+    await sora.page.reload();
+    await sora.sees(`one message every ${seconds} s`);
+  }
+
+  await openAnew(5);
+  await own.post(`rooms/${room}/messages`, { cid: 'elsewhere', text: 'From elsewhere' });
+  await sora.say('Late');
+  await sora.row('Late').waitFor();
+  await sora.sees(/you can write again in [2-5] s/);
+
+  await openAnew(900);
+  await sora.say('Much too early');
+  await sora.sees(/you can write again in 8\d\d s/);
+  assert.equal(await sora.chat.locator('input[name=text]').inputValue(), 'Much too early');
+
+  await openAnew(60);
+  await sora.say('Too early');
+  await sora.sees('your message waits for its turn');
+});
+
 test('slow mode, a frozen room and a ban are shown', async () => {
   const [slow, freeze, ban] = ORDER.split('\n');
   await run(slow);
@@ -164,7 +193,7 @@ test('slow mode, a frozen room and a ban are shown', async () => {
   await haru.shot('live-slow-phone');
   await guest.row('Slowly').waitFor();
   await run(freeze);
-  await haru.sees('The chat is frozen.');
+  for (const each of [haru, guest]) await each.sees('The chat is frozen.');
   assert.equal(await haru.chat.locator('input:visible').count(), 0);
   await run(ban);
   await haru.sees('You are banned from this chat.');

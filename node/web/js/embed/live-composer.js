@@ -75,8 +75,12 @@ export function liveComposer(watch, drawSoon, isOnline) {
     sentAt_ms = Date.now();
     try {
       await watch.send(text);
+      // It may have waited, after a message from another window or from before a reload.
+      sentAt_ms = Date.now();
     } catch (error) {
-      sentAt_ms = before_ms;
+      const { name, retryAfterMs } = /** @type {MadangError} */ (error);
+      const slow_ms = (watch.room?.slow_mode_s ?? 0) * 1_000;
+      sentAt_ms = name === 'slow_mode' ? Date.now() + retryAfterMs - slow_ms : before_ms;
       input.value = `${text} ${input.value}`.trim();
       throw error;
     } finally {
@@ -110,7 +114,9 @@ export function liveComposer(watch, drawSoon, isOnline) {
   /** @type {(words: Words, barrier: keyof Words | null) => void} `barrier` is a reason that the room does not tell. */
   function update(words, barrier) {
     const { room } = watch;
-    const reason = barrier ?? (room && whyReadOnly(room));
+    const ofRoom = room && whyReadOnly(room);
+    // A guest is not asked to log in where that would not help.
+    const reason = barrier === 'guest' ? (ofRoom ?? barrier) : (barrier ?? ofRoom);
     const mayWrite = room !== undefined && !reason;
     writing.hidden = !mayWrite || isNaming;
     naming.hidden = !mayWrite || !isNaming;
@@ -125,8 +131,10 @@ export function liveComposer(watch, drawSoon, isOnline) {
     else if (unanswered > 0 && !isOnline()) setText(note, words.waits);
     else setText(note, room?.frozen ? words.frozen : '');
     const left_s = wait_s();
+    const isHeld = left_s > 0 && unanswered > 0 && Date.now() - sentAt_ms >= TICK_MS && isOnline();
     send.disabled = left_s > 0;
     if (!mayWrite || room.slow_mode_s === 0) setText(slow, '');
+    else if (isHeld) setText(slow, words.held);
     else setText(slow, left_s > 0 ? withNumber(words.wait, left_s) : withNumber(words.slow, room.slow_mode_s));
     // Both end without an event.
     clearTimeout(timer);
