@@ -71,6 +71,9 @@ test('a preview is live: it counts, gets hearts, and needs no request for joins 
   assert.match(asked.join(), /"signal"/);
   assert.doesNotMatch(asked.join(), /"history"|"profile":\{"user":"jun/);
   await checkView(haru, 'crowd-preview-desktop');
+  const boxes = ['input[name=first_message]', '.join-view .primary'].map((it) => haru.page.locator(it).boundingBox());
+  const [field, join] = (await Promise.all(boxes)).map(({ y, height }) => y + height / 2);
+  assert.ok(Math.abs(field - join) < 1, 'the field and Join are in one line');
   await haru.page.setViewportSize({ width: 740, height: 800 });
   await checkView(haru, 'crowd-preview-narrow');
   await haru.page.setViewportSize({ width: 1280, height: 800 });
