@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { startWithAdmin } from './account-setup.mjs';
 import { PASSWORD, signedUp, uploaded } from './api.mjs';
 import { after, before, describe, test } from './harness.mjs';
+import { fits } from './layout-checks.mjs';
 import { LONG_NAMES } from './layouts/looks.mjs';
 import { SIGN_UP_UNSET } from './node.mjs';
 import { until } from './person.mjs';
@@ -303,13 +304,14 @@ describe('Back', () => {
 describe('on a phone', () => {
   let phone;
   let porch;
+  let owner;
   before(async () => {
-    const client = await signedUp(site.node.url, 'alexandria', LONG_NAMES.english.replace(/\W/g, ''));
-    ({ room: porch } = await client.post('rooms', { kind: 'group', title: 'Porch' }));
+    owner = await signedUp(site.node.url, 'alexandria', LONG_NAMES.english.replace(/\W/g, ''));
+    ({ room: porch } = await owner.post('rooms', { kind: 'group', title: 'Porch' }));
     const content = { type: 'poll', answers: ['Rice', 'Soup', 'Noodles'] };
-    const { seq } = await client.post(`rooms/${porch}/messages`, { cid: 'poll', text: 'Lunch?', content });
-    await client.post(`rooms/${porch}/messages/${seq}/pin`);
-    phone = await site.open(`/#${porch}`, client, { phone: true, locale: 'ko-KR' });
+    const { seq } = await owner.post(`rooms/${porch}/messages`, { cid: 'poll', text: 'Lunch?', content });
+    await owner.post(`rooms/${porch}/messages/${seq}/pin`);
+    phone = await site.open(`/#${porch}`, owner, { phone: true, locale: 'ko-KR' });
   });
 
   /** The texts of the `controls` on which the topmost `cover` lies. */
@@ -349,6 +351,15 @@ describe('on a phone', () => {
     assert.deepEqual(await under('.toast', 'dialog :is(button, input)'), []);
     await phone.shot('toast-in-sheet');
     await phone.closeDialogs();
+  });
+
+  test('a name without spaces stays on the screen above its message', async () => {
+    const other = await signedUp(site.node.url, 'namgung', '남궁아름드리나무그늘아래에서쉬어가는사람입니다반갑습니다');
+    await owner.post(`rooms/${porch}/invite`, { user: 'namgung' });
+    await other.post(`rooms/${porch}/join`);
+    await other.post(`rooms/${porch}/messages`, { cid: 'hello', text: 'hello' });
+    await phone.rowOf('hello').getByText('남궁').first().waitFor();
+    await fits(phone);
   });
 
   test('a notification does not lie on "Invite" above the members', async () => {
