@@ -58,13 +58,16 @@ test('a new secret chat with one person is direct, and needs no acceptance', asy
 
 test('the search says that it leaves out secret chats, to those who have one', async () => {
   const own = await site.signUp('seeker');
-  await own.post('rooms', { kind: 'group', title: 'Yard' });
+  const { room } = await own.post('rooms', { kind: 'group', title: 'Yard' });
+  await own.post(`rooms/${room}/messages`, { cid: 'plum', text: 'plum' });
   const person = await site.open('/', own);
   await person.press('search');
   await person.page.locator('.search-form input[type=search]').fill('quince');
   await person.page.getByText('No messages found.', { exact: true }).waitFor();
   await own.post('rooms', { kind: 'group', title: 'Diary', secret: true });
   await person.sees('No messages found. Secret chats aren’t searched.');
+  await person.page.locator('.search-form input[type=search]').fill('plum');
+  await person.sees('1 message. Secret chats aren’t searched.');
   await person.leave();
 });
 

@@ -28,7 +28,7 @@ export default {
   'search.searching': 'Searching…',
   'search.noSecrets': 'Secret chats aren’t searched.',
   'search.none': 'No messages found.',
-  'search.found': { one: '{n} message', other: '{n} messages' },
+  'search.found': { one: '{n} message.', other: '{n} messages.' },
   'search.foundMore': 'Showing the latest {n} messages. Scroll down for more.',
   'search.instead': 'Showing results for “{words}”.',
   'search.onDevice': 'No connection: only the messages on this device were searched.',

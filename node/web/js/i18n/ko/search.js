@@ -28,7 +28,7 @@ export default {
   'search.searching': '찾는 중…',
   'search.noSecrets': '비밀 대화는 검색되지 않아요.',
   'search.none': '찾은 메시지가 없어요.',
-  'search.found': '메시지 {n}개',
+  'search.found': '메시지 {n}개예요.',
   'search.foundMore': '최근 메시지 {n}개예요. 아래로 내리면 더 나와요.',
   'search.instead': '‘{words}’ 검색 결과예요.',
   'search.onDevice': '연결되지 않아 이 기기에 있는 메시지만 검색했어요.',
