@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { createClient, PASSWORD, signedUp } from './api.mjs';
 import { after, before, test } from './harness.mjs';
-import { checkView } from './layout-checks.mjs';
+import { checkView, fits } from './layout-checks.mjs';
 import { personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';
 
@@ -154,6 +154,73 @@ test('a deleted user has no composer, user name or actions, and a living one of 
   assert.doesNotMatch(await card.textContent(), /joker/);
   assert.equal(await card.getByRole('button').count(), 0);
   await minji.closeDialogs();
+});
+
+/** Shows the bar on the last message. Unlike the pointer, the focus stays with it when it moves. */
+async function focusLast({ page }) {
+  await page.mouse.move(0, 0);
+  await page.locator('.room-column .scroll').focus();
+  await page.keyboard.press('ArrowUp');
+  await page.locator('.quick-actions [data-do=react]').waitFor();
+}
+
+test('the bar on a message offers only what is still allowed', async () => {
+  const { minji, url } = people;
+  await directRoom(await signedUp(url, id('pest'), 'Pest'), 'Pest');
+  const buttons = minji.page.locator('.quick-actions button');
+  await minji.say('go away');
+  await minji.hears('go away');
+  await focusLast(minji);
+  await laptop.post(`me/blocks/${id('pest')}`);
+  await minji.page.locator('[data-do=unblock]').waitFor();
+  await until('only the menu is left', async () => (await buttons.count()) === 1);
+});
+
+test('the bar on a message that folds stays on a narrow screen', async (t) => {
+  const { minji, url } = people;
+  const { page } = minji;
+  const bore = await signedUp(url, id('bore'), 'B');
+  await bore.post(`rooms/${yard}/join`);
+  await minji.openRoom('Yard');
+  const wide = page.viewportSize();
+  await page.setViewportSize({ width: 420, height: 740 });
+  t.after(() => page.setViewportSize(wide));
+  await say(bore, yard, 'zz');
+  await minji.hears('zz');
+  await focusLast(minji);
+  await laptop.post(`me/blocks/${id('bore')}`);
+  await page.locator('.message:has(.quick-actions)').getByText('Blocked message.').waitFor();
+  await fits(minji);
+});
+
+test('a draft can be read and deleted where one can no longer write', async () => {
+  const { minji, url } = people;
+  const { page } = minji;
+  await directRoom(await signedUp(url, id('former'), 'Former'), 'Former');
+  await page.locator('.composer-input').fill('a long\nletter');
+  await laptop.post(`me/blocks/${id('former')}`);
+  await page.locator('[data-do=unblock]').waitFor();
+  const draft = page.getByRole('textbox', { name: 'Draft' });
+  assert.deepEqual([await draft.inputValue(), await draft.isEditable()], ['a long\nletter', false]);
+  await checkView(minji, 'blocked-chat-draft');
+  await page.locator('.composer').getByRole('button', { name: 'Delete' }).click();
+  await draft.waitFor({ state: 'hidden' });
+  await minji.openRoom('Yard');
+  assert.equal(await page.locator('.room-item', { hasText: 'letter' }).count(), 0);
+});
+
+test('whoever deletes the account loses the name in the room that is open', async () => {
+  const { minji, url } = people;
+  const leaver = await signedUp(url, id('leaver'), 'Leaver');
+  const { room } = await laptop.post('rooms', { kind: 'group', title: 'Porch', members: [id('leaver')] });
+  await leaver.post(`rooms/${room}/join`);
+  await say(leaver, room, 'farewell');
+  await minji.page.locator('.room-item', { hasText: 'farewell' }).waitFor();
+  await minji.openRoom('Porch');
+  await minji.rowOf('farewell').getByText('Leaver').waitFor();
+  await leaver.post('me/delete', { password: PASSWORD });
+  await minji.page.locator('.room-event').getByText('Deleted user left').waitFor();
+  assert.doesNotMatch(await minji.page.locator('.room-column .scroll').innerText(), /Leaver/);
 });
 
 test('the list of open rooms finds a title without its accents', async () => {

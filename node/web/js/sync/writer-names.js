@@ -1,6 +1,6 @@
 // @ts-check
-// Reads profiles again: those that the server says have changed, and of who writes in the open room, since large rooms get no
-// such push.
+// Reads profiles again: those that the server says have changed, and of who writes in the open room or leaves it, since large
+// rooms get no such push.
 
 import { SYSTEM } from '../state/profiles.js';
 
@@ -66,7 +66,10 @@ export function keepWriterNames(store, call) {
     if (input.type === 'room_opened' || input.type === 'session_ended') due.clear();
     if (input.type !== 'event_heard') return;
     const { kind, room, user } = /** @type {Event} */ (input.event);
-    if (kind !== 'message' || room !== open || !names.has(user) || user === SYSTEM || user === me?.user) return;
+    if (room !== open || !names.has(user) || user === SYSTEM || user === me?.user) return;
+    // A deleted account leaves its rooms.
+    if (kind === 'left') fresh.delete(user);
+    else if (kind !== 'message') return;
     due.add(user);
     readNext();
   });

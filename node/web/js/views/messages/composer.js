@@ -1,6 +1,6 @@
 // The message composer of a room or a thread. Enter sends, Shift+Enter starts a new line. On touch screens, whose keyboards
 // have no Shift+Enter, a button sends. The text and the chosen files are part of the state (state/drafts.js). Users who
-// cannot write see the reason instead.
+// cannot write see the reason instead, and what they had written.
 
 import { avoidsDisk } from '../../database.js';
 import { h, iconButton, isComposing } from '../../dom.js';
@@ -87,6 +87,9 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     recorder.button,
     button,
   );
+  const keptText = h('textarea', { readonly: true, 'aria-label': t('rooms.draft'), autocomplete: 'off' });
+  const drop = iconButton('bin', t('send.discard'), dropText);
+  const kept = h('div', { class: 'kept-draft', hidden: true }, keptText, drop);
   const readOnlyNote = h('p', { class: 'read-only-note', role: 'status', hidden: true });
   const unblock = actionButton(t('contacts.unblock'), unblockPeer, { hidden: true, data: { do: 'unblock' } }, toast);
   const el = h(
@@ -102,6 +105,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     attachments.el,
     box,
     recorder.bar,
+    kept,
     readOnlyNote,
     unblock,
   );
@@ -297,6 +301,11 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     if (state.rooms.has(id)) void sendEdit(app, key);
   }
 
+  function dropText() {
+    app.actions.setDraft(id, key, '');
+    setText('');
+  }
+
   async function unblockPeer() {
     await setBlocked(app, app.store.state.rooms.get(id).peer.user, false);
     app.store.paint();
@@ -307,6 +316,9 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     const room = state.rooms.get(id);
     const reason = room && readOnlyReason(room, Date.now());
     box.hidden = Boolean(reason) || !recorder.bar.hidden;
+    const text = reason ? draftText(state, key) : '';
+    if (keptText.value !== text) keptText.value = text;
+    kept.hidden = text === '';
     readOnlyNote.hidden = !reason;
     unblock.hidden = reason?.why !== 'blocked';
     const words = reason ? t(`readonly.${reason.why}`, { time: reason.until_ms && fullTime(reason.until_ms) }) : '';

@@ -32,7 +32,7 @@ export function quickActions(app, place, list) {
     if (!message || message.deleted) return row?.contains(bar) ? bar.remove() : hide();
     const rights = messageRights(state.rooms.get(room), message, state.me?.user, state.me?.may_not);
     const host = row.querySelector('.line') ?? row;
-    const now = [message, state.waiting, list.clientWidth];
+    const now = [message, state.waiting, list.clientWidth, host.clientWidth, ...Object.values(rights)];
     if (bar.parentElement === host && isSameList(now, shown)) return;
     shown = now;
     const one = (name, icon, label, action, more) => vIconButton(icon, label, action, { 'data-do': name, ...more });
