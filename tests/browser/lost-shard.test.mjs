@@ -80,7 +80,9 @@ test('the other rooms work while a shard is lost, and its rooms come back withou
   await listNote(fresh).getByText('일부 대화방에 연결할 수 없거나').waitFor(RECOVERY);
   assert.equal(await fresh.page.locator('.first-steps:visible, .no-rooms:visible, .room-item').count(), 0);
   await fresh.page.locator('[data-do=browse]').click();
-  await fresh.page.locator('dialog .partial-note').waitFor();
+  const openNote = fresh.page.locator('dialog .partial-note');
+  const reload = openNote.locator('[data-do=reload]');
+  await reload.click();
   assert.deepEqual(await fresh.page.locator('.open-rooms strong').allTextContents(), ['Yard']);
   await fresh.page.locator('dialog input[type=search]').fill('Attic');
   assert.equal(await fresh.page.locator('dialog .hint:visible').count(), 0, 'it does not say that there is none');
@@ -91,6 +93,7 @@ test('the other rooms work while a shard is lost, and its rooms come back withou
   await known.openRoom('Attic');
   await known.say('written meanwhile');
   await known.page.locator('.message').getByText('written meanwhile').waitFor();
+  assert.deepEqual([await openNote.isVisible(), await reload.isVisible()], [true, true], 'a press finds no more');
 
   await restart();
   // The note is also hidden without a connection, and the node ends one that has begun without all rooms.
@@ -109,10 +112,10 @@ test('the other rooms work while a shard is lost, and its rooms come back withou
           () => false,
         ),
     );
-  // The list may have read itself again by now, which hides the button.
-  await fresh.page.locator('dialog [data-do=reload]').dispatchEvent('click');
-  await fresh.page.locator('.open-rooms').getByText('Attic').waitFor();
-  await fresh.page.locator('dialog .partial-note').waitFor({ state: 'hidden' });
+  // The list reads itself again, soon if somebody is using the page.
+  await fresh.page.locator('dialog input[type=search]').press('End');
+  await fresh.page.locator('.open-rooms').getByText('Attic').waitFor(RECOVERY);
+  assert.deepEqual([await openNote.isVisible(), await reload.isVisible()], [false, false]);
   await fresh.closeDialogs();
   await fresh.openRoom('Attic');
   await fresh.hears('written meanwhile');
