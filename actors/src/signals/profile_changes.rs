@@ -85,15 +85,20 @@ impl ProfileChanges {
         self.woken.notify_one();
     }
 
+    /// The same for a user who is about to lose rooms and contacts: it returns once they are read.
+    pub async fn announce_now(&self, user: UserId) {
+        match self.notice_of(user).await {
+            Ok(notice) => self.relay.broadcast(&notice),
+            Err(error) => tracing::debug!(%error, "nobody is notified of a changed profile"),
+        }
+    }
+
     async fn run(self: Arc<Self>) {
         loop {
             self.woken.notified().await;
             let users = std::mem::take(&mut *self.waiting.lock());
             for user in users {
-                match self.notice_of(user).await {
-                    Ok(notice) => self.relay.broadcast(&notice),
-                    Err(error) => tracing::debug!(%error, "nobody is notified of a changed profile"),
-                }
+                self.announce_now(user).await;
                 tokio::task::yield_now().await;
             }
             tokio::time::sleep(PAUSE).await;

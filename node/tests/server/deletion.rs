@@ -119,3 +119,16 @@ async fn the_only_admin_appoints_somebody_before_leaving_and_the_operator_need_n
     operate(&node, &["user", "admin", "jun", "none"]);
     jun.ask("delete_account", confirmed).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_other_user_of_a_direct_room_is_told_of_a_deleted_account() {
+    let node = TestNode::start().await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let direct = minji.ask("create_room", json!({ "kind": "direct", "with": "jun" })).await;
+    let room = direct["room"].as_str().unwrap();
+    minji.send(room, "one", "so long").await;
+    jun.hears(room).await;
+    minji.ask("delete_account", json!({ "password": PASSWORD })).await;
+    assert_eq!(jun.push("profile_changed").await["user"], "minji");
+    assert_eq!(jun.ask("profile", json!({ "user": "minji" })).await["deleted"], true);
+}

@@ -59,7 +59,7 @@ export function keepWriterNames(store, call) {
   }
 
   store.subscribe(({ open, rooms, names, me }, input) => {
-    // Nothing tells that the other user of a direct room has deleted the account.
+    // The push that the other user of a direct room has deleted the account can be lost.
     const peer = input.type === 'send_failed' && rooms.get(/** @type {string} */ (input.room))?.peer;
     if (peer) read(peer.user).catch(() => {});
     // A room that opens loads its members.

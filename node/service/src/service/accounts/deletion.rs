@@ -2,10 +2,12 @@
 //! and contacts, in small steps. The shard stores which accounts are left, so a new leader continues where the
 //! previous one stopped. If its messages go too, [`erasure`] then looks through all other rooms.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_actors::signals::profile_changes::ProfileChanges;
 use madang_cluster::{Cluster, ClusterError, ShardChanges, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -108,21 +110,48 @@ pub(in crate::service) struct AccountRemoval {
 
 impl AccountRemoval {
     /// Starts the tasks on the current runtime.
-    pub(in crate::service) fn start(cluster: Cluster, notifications: Notifications) -> Self {
+    pub(in crate::service) fn start(
+        cluster: Cluster,
+        notifications: Notifications,
+        profiles: Arc<ProfileChanges>,
+    ) -> Self {
         let supervisor = cluster.supervisor().clone();
         Self {
             _erasing: erasure::start(cluster.clone()),
-            _running: supervisor
-                .start("account removal", move || run(cluster.clone(), notifications.clone())),
+            _running: supervisor.start("account removal", move || {
+                run(cluster.clone(), notifications.clone(), profiles.clone())
+            }),
         }
     }
 }
 
-async fn run(cluster: Cluster, notifications: Notifications) {
+/// Announces each deleted account once, however many turns its removal takes.
+struct DeletionAnnouncer {
+    profiles: Arc<ProfileChanges>,
+    last_turn: BTreeSet<UserId>,
+    this_turn: BTreeSet<UserId>,
+}
+
+impl DeletionAnnouncer {
+    fn begin_turn(&mut self) {
+        self.last_turn = std::mem::take(&mut self.this_turn);
+    }
+
+    async fn announce(&mut self, users: &[UserId]) {
+        self.this_turn.extend(users.iter().cloned());
+        let new = users.iter().filter(|user| !self.last_turn.contains(*user));
+        join_all(new.map(|user| self.profiles.announce_now(user.clone()))).await;
+    }
+}
+
+async fn run(cluster: Cluster, notifications: Notifications, profiles: Arc<ProfileChanges>) {
+    let mut announcer =
+        DeletionAnnouncer { profiles, last_turn: BTreeSet::new(), this_turn: BTreeSet::new() };
     // The shards that had no deleted account, and their changes since.
     let mut without: BTreeMap<ShardId, ShardChanges> = BTreeMap::new();
     loop {
         sleep(TURN).await;
+        announcer.begin_turn();
         without.retain(|_, changes| !changes.has_any());
         for shard in cluster.slots().all() {
             if without.contains_key(&shard) || !cluster.leads(shard) {
@@ -132,7 +161,7 @@ async fn run(cluster: Cluster, notifications: Notifications) {
                 without.insert(shard, changes);
                 continue;
             }
-            if let Err(error) = remove_all(&cluster, &notifications, shard).await {
+            if let Err(error) = remove_all(&cluster, &notifications, &mut announcer, shard).await {
                 tracing::debug!(%error, %shard, "deleted accounts leave their rooms later");
             }
         }
@@ -149,11 +178,13 @@ async fn changes_if_none(cluster: &Cluster, shard: ShardId) -> Result<Option<Sha
 async fn remove_all(
     cluster: &Cluster,
     notifications: &Notifications,
+    announcer: &mut DeletionAnnouncer,
     shard: ShardId,
 ) -> Result<(), ServiceError> {
     let mut after = None;
     while cluster.leads(shard) {
         let mut users = cluster.reader_now(shard)?.deleted_accounts(after.as_ref(), ACCOUNTS_AT_ONCE).await?;
+        announcer.announce(&users).await;
         let removals: Vec<_> =
             users.iter().map(|user| Removal { cluster, notifications, shard, user }).collect();
         let outcomes = join_all(removals.iter().map(Removal::run)).await;
