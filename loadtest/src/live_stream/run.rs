@@ -20,7 +20,7 @@ use super::watcher::watchers;
 use super::writers::writers;
 use crate::accounts::patiently;
 use crate::client::{ClientConnection, NodeUrls, Pushes};
-use crate::scenario::{Crowd, Record, Setting};
+use crate::scenario::{Aside, Crowd, Record, Setting};
 
 /// The messages that the room has when the crowd arrives: one full page.
 const EARLIER_MESSAGES: usize = 50;
@@ -52,9 +52,10 @@ pub async fn run(args: &LiveStreamArgs, setting: &Setting) -> anyhow::Result<Rec
     };
 
     let epoch = Instant::now();
+    let aside = Aside::start()?;
     let mut parts = Vec::new();
     if neighbours.people() > 0 {
-        parts = neighbours.parts(&people, &setting.nodes, epoch).await?;
+        parts = neighbours.parts_on(&aside, &people, &setting.nodes, epoch).await?;
     }
     let state = Arc::new(StreamState {
         args: args.clone(),
@@ -70,7 +71,7 @@ pub async fn run(args: &LiveStreamArgs, setting: &Setting) -> anyhow::Result<Rec
         watched: Mutex::default(),
         hosted: Mutex::default(),
     });
-    parts.extend(writers(&state, joiners));
+    parts.extend(writers(&state, &aside, joiners));
     parts.extend(watchers(&state, &tokens));
     parts.push(host(&state));
     let played = setting.play("live_stream", parts, args.beside.time_limit(args.busy(), args.drain)).await?;

@@ -10,15 +10,17 @@ use tokio::task::JoinSet;
 
 use super::shared_state::{JOIN, SENDS_REFUSED, STREAM_ACK, StreamState};
 use crate::client::{ClientConnection, Pushes};
-use crate::scenario::{Part, PartReporter, Speaker, join_room};
+use crate::scenario::{Aside, Part, PartReporter, Speaker, join_room};
 
 /// A part for each sender, and one for all `joiners`. Each counts `StreamState::writers` down when it ends.
-pub(super) fn writers(state: &Arc<StreamState>, joiners: Range<usize>) -> Vec<Part> {
+/// The senders live `aside`: each waits for its ack, so behind thousands of watchers it would fall further and further behind.
+pub(super) fn writers(state: &Arc<StreamState>, aside: &Aside, joiners: Range<usize>) -> Vec<Part> {
     let mut parts: Vec<Part> = Vec::new();
     for user in 0..state.args.senders() {
         let state = Arc::clone(state);
+        let aside = aside.clone();
         parts.push(Box::new(move |tell| {
-            Box::pin(async move {
+            aside.live(async move {
                 let written = write(&state, user, tell).await;
                 state.writers.fetch_sub(1, Ordering::AcqRel);
                 written.context("a member who writes")

@@ -133,9 +133,19 @@ impl Neighbours {
         nodes: &NodeUrls,
         epoch: Instant,
     ) -> anyhow::Result<Vec<Part>> {
+        self.parts_on(&Aside::start()?, crowd, nodes, epoch).await
+    }
+
+    /// The same on a thread that other measured users share.
+    pub(crate) async fn parts_on(
+        &self,
+        aside: &Aside,
+        crowd: &Crowd,
+        nodes: &NodeUrls,
+        epoch: Instant,
+    ) -> anyhow::Result<Vec<Part>> {
         let groups: Vec<Range<usize>> = (0..self.rooms).map(|room| self.members(room)).collect();
         let halls = crowd.halls(&format!("{} normal", self.run_id), groups).await?;
-        let aside = Aside::start()?;
         let mut parts: Vec<Part> = Vec::new();
         for (room, hall) in halls.into_iter().enumerate() {
             let hall = Arc::new(hall);
