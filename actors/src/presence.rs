@@ -71,7 +71,7 @@ mod table_tests;
 mod tests;
 
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_cluster::ServiceId;
@@ -103,12 +103,14 @@ pub struct PresenceHandle {
     connected_users: ConnectedUsers,
     /// `None`: presence is switched off.
     inner: Option<Arc<PresenceShared>>,
+    /// Its task owns it. The reference is weak, because it holds the dispatchers, which hold this handle.
+    announcer: Weak<Announcer>,
 }
 
 impl PresenceHandle {
     /// Only records who is connected to this node.
     pub(crate) fn off(connected_users: ConnectedUsers) -> Self {
-        Self { connected_users, inner: None }
+        Self { connected_users, inner: None, announcer: Weak::new() }
     }
 
     /// Starts the presence thread, and the exchange with other nodes on the current runtime. Errors: the
@@ -128,6 +130,8 @@ impl PresenceHandle {
         cluster.serve(ServiceId::PRESENCE, Arc::new(PresenceForPeers(Arc::downgrade(&inner))));
         cluster.serve(ServiceId::PRESENCE_LISTENERS, Arc::new(ListenersForPeers(Arc::downgrade(&core))));
         let supervisor = cluster.supervisor();
+        let announcer = Arc::new(announcer);
+        let weak_announcer = Arc::downgrade(&announcer);
         let mut tasks = vec![
             supervisor.start_on("last activity", &inner.core, last_active::store_activity),
             homes::follow_links(&inner),
@@ -139,13 +143,21 @@ impl PresenceHandle {
             tasks.push(supervisor.start_on("presence tables", &inner, follow_votes));
         }
         *inner.tasks.lock() = tasks;
-        Ok(Self { connected_users, inner: Some(inner) })
+        Ok(Self { connected_users, inner: Some(inner), announcer: weak_announcer })
     }
 
     /// Changes [`PresenceOptions::to_contacts`].
     pub fn set_to_contacts(&self, switch: OnOff) {
         if let Some(inner) = &self.inner {
             *inner.core.to_contacts.lock() = switch;
+        }
+    }
+
+    /// Announces a deleted user as offline, and returns once the user's rooms and contacts are read. The announcement of the
+    /// user's entry alone could come after they are removed, and reach nobody.
+    pub async fn announce_deleted(&self, user: &UserId) {
+        if let (Some(inner), Some(announcer)) = (&self.inner, self.announcer.upgrade()) {
+            announcer.announce_deleted(&inner.core, user).await;
         }
     }
 
@@ -288,7 +300,7 @@ impl PresenceHandle {
 }
 
 /// Checks devices for inactivity, as long as presence exists.
-async fn sweep(inner: std::sync::Weak<PresenceShared>) {
+async fn sweep(inner: Weak<PresenceShared>) {
     loop {
         let Some(every) = inner.upgrade().map(|inner| inner.core.options.idle_after_ms / 4) else { return };
         tokio::time::sleep(Duration::from_millis(every.max(1)).min(SWEEP_EVERY)).await;
@@ -301,7 +313,7 @@ async fn sweep(inner: std::sync::Weak<PresenceShared>) {
 }
 
 /// Keeps the tables of the shards in which this node votes, as long as presence exists.
-async fn follow_votes(inner: std::sync::Weak<PresenceShared>) {
+async fn follow_votes(inner: Weak<PresenceShared>) {
     loop {
         tokio::time::sleep(REVIEW_EVERY).await;
         let Some(inner) = inner.upgrade() else { return };

@@ -41,7 +41,6 @@ enum NoticeScope {
 }
 
 /// Pushes presence changes to listeners on this node.
-#[derive(Clone)]
 pub(crate) struct Announcer {
     /// Whether a room has listeners on this node.
     pub(crate) has_listeners: Arc<dyn Fn(&RoomId) -> bool + Send + Sync>,
@@ -53,7 +52,7 @@ pub(crate) struct Announcer {
 
 impl Announcer {
     /// Runs without end.
-    pub(super) async fn run(self, core: Arc<PresenceCore>) {
+    pub(super) async fn run(self: Arc<Self>, core: Arc<PresenceCore>) {
         tokio::join!(
             self.announce(&core, NoticeScope::Here),
             self.announce(&core, NoticeScope::Anywhere),
@@ -117,6 +116,16 @@ impl Announcer {
             if failed {
                 tokio::time::sleep(TRY_AGAIN_AFTER).await;
             }
+        }
+    }
+
+    /// Announces a deleted user as offline. Like any change, it is lost if its observers cannot be found out now.
+    pub(super) async fn announce_deleted(&self, core: &PresenceCore, user: &UserId) {
+        let gone = ObservedChange::new(user.clone(), VisiblePresence::hidden());
+        let change = ObservedChange { kind: ChangeKind::Announced, ..gone };
+        let (changes, found) = self.observe(core, NoticeScope::Anywhere, vec![change]).await;
+        for change in changes.iter().flatten() {
+            send(core, change, &found);
         }
     }
 

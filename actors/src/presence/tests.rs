@@ -138,6 +138,21 @@ fn a_status_is_sent_and_who_is_invisible_is_offline_to_others_and_not_to_their_o
     });
 }
 
+#[test]
+fn a_deleted_user_is_announced_although_the_rooms_go_at_once() {
+    run(async {
+        let (yard, cluster) = TestNode::fake(options()).await;
+        let minji = user("minji");
+        let mut jun = watch(&yard, &cluster, &minji);
+        yard.actors.presence().opened(&minji, PHONE);
+        expect_lines(&mut jun, "minji is here", "minji online\n").await;
+        yard.actors.presence().announce_deleted(&minji).await;
+        cluster.lists.lock().remove(&minji);
+        expect_lines(&mut jun, "minji has gone", "minji online\nminji offline\n").await;
+        yard.actors.stop().await;
+    });
+}
+
 fn stored_ms(cluster: &FakeCluster, user: &UserId) -> u64 {
     cluster.shows.lock().get(user).map_or(0, |row| row.last_active_ms)
 }

@@ -274,7 +274,7 @@ impl Service {
         } = parts;
         let seen = LastSeenWriter::start(cluster.clone(), options.seen);
         let _reindexing = Reindexing::start(cluster.clone());
-        let _removal = AccountRemoval::start(cluster.clone(), notifications.clone(), profile_changes.clone());
+        let _removal = AccountRemoval::start(&cluster, &notifications, &presence, &profile_changes);
         let _review = ReportedFileReview::start(cluster.clone(), options.reported_files);
         let kept_orders = KeptOrders::new(options.list_orders);
         let service = Self(Arc::new_cyclic(|shared| ServiceShared {

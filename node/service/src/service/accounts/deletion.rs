@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_actors::presence::PresenceHandle;
 use madang_actors::signals::profile_changes::ProfileChanges;
 use madang_cluster::{Cluster, ClusterError, ShardChanges, ShardReader};
 use madang_model::Since;
@@ -111,15 +112,20 @@ pub(in crate::service) struct AccountRemoval {
 impl AccountRemoval {
     /// Starts the tasks on the current runtime.
     pub(in crate::service) fn start(
-        cluster: Cluster,
-        notifications: Notifications,
-        profiles: Arc<ProfileChanges>,
+        cluster: &Cluster,
+        notifications: &Notifications,
+        presence: &PresenceHandle,
+        profiles: &Arc<ProfileChanges>,
     ) -> Self {
+        let cluster = cluster.clone();
+        let notifications = notifications.clone();
+        let presence = presence.clone();
+        let profiles = profiles.clone();
         let supervisor = cluster.supervisor().clone();
         Self {
             _erasing: erasure::start(cluster.clone()),
             _running: supervisor.start("account removal", move || {
-                run(cluster.clone(), notifications.clone(), profiles.clone())
+                run(cluster.clone(), notifications.clone(), presence.clone(), profiles.clone())
             }),
         }
     }
@@ -127,6 +133,7 @@ impl AccountRemoval {
 
 /// Announces each deleted account once, however many turns its removal takes.
 struct DeletionAnnouncer {
+    presence: PresenceHandle,
     profiles: Arc<ProfileChanges>,
     last_turn: BTreeSet<UserId>,
     this_turn: BTreeSet<UserId>,
@@ -140,13 +147,24 @@ impl DeletionAnnouncer {
     async fn announce(&mut self, users: &[UserId]) {
         self.this_turn.extend(users.iter().cloned());
         let new = users.iter().filter(|user| !self.last_turn.contains(*user));
-        join_all(new.map(|user| self.profiles.announce_now(user.clone()))).await;
+        let announcements: Vec<_> = new.map(|user| self.announce_one(user)).collect();
+        join_all(announcements).await;
+    }
+
+    async fn announce_one(&self, user: &UserId) {
+        self.presence.announce_deleted(user).await;
+        self.profiles.announce_now(user.clone()).await;
     }
 }
 
-async fn run(cluster: Cluster, notifications: Notifications, profiles: Arc<ProfileChanges>) {
+async fn run(
+    cluster: Cluster,
+    notifications: Notifications,
+    presence: PresenceHandle,
+    profiles: Arc<ProfileChanges>,
+) {
     let mut announcer =
-        DeletionAnnouncer { profiles, last_turn: BTreeSet::new(), this_turn: BTreeSet::new() };
+        DeletionAnnouncer { presence, profiles, last_turn: BTreeSet::new(), this_turn: BTreeSet::new() };
     // The shards that had no deleted account, and their changes since.
     let mut without: BTreeMap<ShardId, ShardChanges> = BTreeMap::new();
     loop {
