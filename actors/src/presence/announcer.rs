@@ -119,7 +119,7 @@ impl Announcer {
         }
     }
 
-    /// Announces a deleted user as offline. Like any change, it is lost if its observers cannot be found out now.
+    /// Announces a deleted user as offline. There is no second try: it is lost if its observers cannot be found out now.
     pub(super) async fn announce_deleted(&self, core: &PresenceCore, user: &UserId) {
         let gone = ObservedChange::new(user.clone(), VisiblePresence::hidden());
         let change = ObservedChange { kind: ChangeKind::Announced, ..gone };

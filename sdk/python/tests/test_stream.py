@@ -118,6 +118,20 @@ async def test_an_answer_that_another_worker_writes_is_left_to_it(
     assert (room.shown(), caplog.text) == ([("its", "writing")], "")
 
 
+@pytest.mark.parametrize("mark", [None, "bot", "webhook", "imported", "imported_id", "deleted"])
+async def test_only_a_new_message_of_a_person_is_answered(room: Room, mark: str | None) -> None:
+    asked: list[object] = []
+
+    async def model(message: object) -> None:
+        asked.append(message)
+
+    event = QUESTION["data"]["events"][0] | ({mark: "7"} if mark else {})
+    assistant = Assistant(room.bot, model)
+    await assistant.receive(QUESTION | {"data": {"events": [event]}})
+    await assistant.close()
+    assert asked == ([] if mark else [event])
+
+
 @pytest.mark.parametrize(("patience_s", "end"), [(20, ("so on", "finished")), (0, ("so", "failed"))])
 async def test_a_worker_that_stops_ends_its_answers(room: Room, patience_s: int, end: tuple[str, str]) -> None:
     stopping = asyncio.Event()

@@ -14,6 +14,9 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("madang")
 
+# A message with one of these fields gets no answer.
+UNANSWERED = ("bot", "webhook", "imported", "imported_id", "deleted")
+
 Answerer = Callable[[EventMessage], AsyncIterable[str] | Awaitable[AsyncIterable[str] | str | None]]
 OnPress = Callable[[EventPressed], Awaitable[object]]
 
@@ -80,7 +83,7 @@ class Assistant:
             event = next((each for each in page["events"] if each["seq"] == event["target"]), event)
         elif "live" in event:
             return None
-        if event["kind"] != "message" or any(event.get(mark) for mark in ("bot", "webhook", "imported", "deleted")):
+        if event["kind"] != "message" or any(event.get(mark) for mark in UNANSWERED):
             return None
         return event
 
