@@ -1,6 +1,7 @@
 // Counts the people who have not read each message, from the receipts of a room.
 
 import type { Event, Receipt } from '../api.js';
+import { readsRoom } from './unread.js';
 
 /**
  * Returns seq → how many members have not read the message. `events` are of one room, oldest first; `receipts` is the
@@ -19,11 +20,9 @@ export function countNotRead(
   const counts = new Map<number, number>();
   for (const event of [...events].reverse()) {
     if (event.kind !== 'message' || (event.thread !== undefined && event.reply !== event.thread)) continue;
-    // Who writes in the room has read what is before, but gets no receipt for it. A forward is sent from elsewhere,
-    // and so is what a server sends in a member's name. With `keep_unread` the sender says that not all is read.
+    // Who writes in the room has read what is before, but gets no receipt for it.
     const known = readers.get(event.user);
-    if (known !== undefined && event.forward === undefined && !event.server && !event.keep_unread)
-      readers.set(event.user, Math.max(known, event.seq));
+    if (known !== undefined && readsRoom(event)) readers.set(event.user, Math.max(known, event.seq));
     if (event.deleted || event.live === 'writing') continue;
     const newsAt = event.live_end_seq ?? event.seq;
     let count = 0;

@@ -47,6 +47,13 @@ export function withCounts<My extends ReadMark>(my: My, mark: ReadMark): My {
 export const afterMessage = (mark: ReadMark, event: MessageEvent, me: string): ReadMark =>
   event.imported ? mark : plus(mark, counted(event), me);
 
+/**
+ * Whether the sender has read the room up to this message. A forward is sent from elsewhere, and so are an import and what a
+ * server sends in a member's name. With `keep_unread` the sender says that not all is read.
+ */
+export const readsRoom = (event: MessageEvent): boolean =>
+  !(isOnlyInThread(event) || event.forward || event.server || event.keep_unread || event.imported || event.imported_id);
+
 function counted(event: MessageEvent): Counted {
   const { seq, user, thread, reply, mentions, live } = event;
   return {
@@ -56,12 +63,7 @@ function counted(event: MessageEvent): Counted {
     ...(reply !== undefined && { reply }),
     ...(mentions !== undefined && { mentions }),
     ...(live !== undefined && { live }),
-    readsRoom:
-      !isOnlyInThread(event) &&
-      event.forward === undefined &&
-      !event.server &&
-      !event.keep_unread &&
-      !event.imported_id,
+    readsRoom: readsRoom(event),
   };
 }
 

@@ -25,6 +25,8 @@ test('who writes in the room has read what is before, but not who forwards or an
   assert.deepEqual(after({ thread: 5, reply: 5 }), { 5: 0, 6: 1 });
   assert.deepEqual(after({ forward: { user: 'jun' } }), { 5: 1, 6: 1 });
   assert.deepEqual(after({ keep_unread: true }), { 5: 1, 6: 1 });
+  assert.deepEqual(after({ imported_id: '7' }), { 5: 1, 6: 1 });
+  assert.deepEqual(after({ imported: true }), { 5: 1, 6: 1 });
   assert.deepEqual(after({ thread: 5 }), { 5: 1 });
   assert.deepEqual(after({ deleted: { user: 'haru' } }), { 5: 0 });
 });
