@@ -51,6 +51,17 @@ function lose(operation) {
   return promise;
 }
 
+/** Leaves the page in a try to connect. Returns the function that lets this try succeed. */
+async function hangInTry() {
+  await cut();
+  const { promise, resolve } = Promise.withResolvers();
+  wire.answer = (frame) => (frame.includes('"connect"') ? (resolve(frame) ?? null) : undefined);
+  wire.isCut = false;
+  await minji.context.setOffline(false);
+  const request = await promise;
+  return () => wire.sockets.at(-1).send(request);
+}
+
 before(async () => {
   people = await startTwoPeople({
     id,
@@ -114,6 +125,29 @@ test('a secret edit without a connection is refused at once, and holds up nothin
   await mend();
   await minji.hears('Or later');
   await minji.hears('At noon');
+});
+
+test('a secret edit during a try to connect is refused when that try fails', async () => {
+  await enter('Cellar');
+  await startEdit('At two');
+  await hangInTry();
+  await minji.say('At three');
+  await cut();
+  await page.getByText('Sending your edit…').waitFor({ state: 'hidden' });
+  await holds('At three');
+});
+
+test('Cancel takes back a secret edit that waits for a try to connect', async () => {
+  await enter('Cellar');
+  await startEdit('At four');
+  const letThrough = await hangInTry();
+  await minji.say('At five');
+  await page.locator('[data-do=leave-compose]').click();
+  await holds('');
+  letThrough();
+  await minji.say('Or never');
+  await minji.hears('Or never');
+  await minji.hears('At four');
 });
 
 test('a secret edit that waits is shown, also after a change of room, and Cancel takes it back', async () => {

@@ -49,7 +49,10 @@ beforeEach(() => {
   store.dispatch({ type: 'rooms_loaded', first: true, rooms: [roomOf('s', { secret: true }), roomOf('p')] });
 });
 
+const connect = (state) => store.dispatch({ type: 'connection_changed', connection: { state } });
+
 test('words for a secret room go to the device or nowhere, also once the server calls the room plain', async () => {
+  connect('online');
   const call = secret.around(async (...fields) => plain.push(fields));
   store.dispatch({ type: 'room_loaded', room: roomOf('s') });
   assert.equal(store.state.rooms.get('s').secret, true);
@@ -207,6 +210,7 @@ test('the page asks for no name that a secret message mentions', () => {
 });
 
 test('nothing is sent in a direct room that the server now shows with another user', async () => {
+  connect('online');
   store.dispatch({ type: 'room_loaded', room: roomOf('d', { kind: 'direct', secret: true, peer: { user: 'sora' } }) });
   device.expectDirect = (room, peer) => Promise.reject(new Error(`${room} is not with ${peer}`));
   await assert.rejects(secret.outgoing.send('d', { cid: 'a', text: 'hi' }), /d is not with sora/);

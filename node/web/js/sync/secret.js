@@ -8,6 +8,7 @@ import { isEditOver, sentEdit } from '../state/drafts.js';
 import { typeOf } from '../state/files.js';
 import { isSecretRoom, sealed, withFile } from '../state/secret.js';
 import { createLinkRooms } from './link-rooms.js';
+import { requireConnection } from './require-connection.js';
 import { createSecretHistory } from './secret-history.js';
 import { createOrderedPushes } from './secret-pushes.js';
 import { shownMeanwhile } from './waiting.js';
@@ -134,6 +135,14 @@ export function createSecret(store, client, device) {
     return request.scope ? { ...request, seq } : request;
   }
 
+  /** The device would keep an edit until there is a connection. @param {RequestOf<'edit'>} request */
+  async function untilEditMayGo({ cid }) {
+    const wasInDraft = cid !== undefined && !isEditOver(store.state, cid);
+    await requireConnection(store);
+    if (wasInDraft && isEditOver(store.state, cid))
+      throw new MadangError({ name: 'discarded', message: 'it was taken back' });
+  }
+
   /**
    * Returns `call` for all rooms. For a plain room it adds no wait.
    * @param {Call} call
@@ -153,8 +162,7 @@ export function createSecret(store, client, device) {
         // Unlike a message, these would wait unseen, and could not be taken back.
         if ((operation === 'edit' || operation === 'react') && store.state.secrets.get(room ?? '')?.isHeld)
           throw new MadangError({ name: 'not_accepted', message: 'a change of devices is not accepted' });
-        if (operation === 'edit' && store.state.connection.state === 'waiting')
-          throw new MadangError({ name: 'offline', message: 'there is no connection', temporary: true });
+        if (operation === 'edit') await untilEditMayGo(/** @type {RequestOf<'edit'>} */ (request));
         if (Object.hasOwn(OWN, operation))
           return OWN[/** @type {keyof typeof OWN} */ (operation)](await openFor(room), /** @type {never} */ (request));
       }

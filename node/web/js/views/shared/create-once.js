@@ -2,7 +2,7 @@
 // A request that got no response may have created something, and the user presses the button again. The server knows a
 // repeat of a message, a report, a bot, its token and a direct room. For the rest the page looks what has appeared since.
 
-import { MadangError } from '../../sdk.js';
+import { requireConnection } from '../../sync/require-connection.js';
 
 /** @import { App, RequestOf, ResponseOf } from '../../types.js' */
 /** @typedef {'create_room' | 'create_link' | 'create_watch_link' | 'invite_to_sign_up' | 'create_webhook'} Creation */
@@ -70,9 +70,7 @@ export function createOnce(app, operation) {
   /** A request without success so far → the ids that existed before its first try. @type {Map<string, string[]>} */
   const tried = new Map();
   return async (request) => {
-    // A read would wait for the connection, and the user must learn at once that nothing is created.
-    if (app.store.state.connection.state === 'waiting')
-      throw new MadangError({ name: 'offline', message: 'there is no connection', temporary: true });
+    await requireConnection(app.store);
     const key = JSON.stringify(request);
     const found = await FINDERS[operation](app, request);
     const known = tried.get(key) ?? found.map(([id]) => id);
