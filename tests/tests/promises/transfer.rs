@@ -265,9 +265,37 @@ async fn a_later_file_finds_its_users_by_their_ids_and_brings_nothing_of_an_eras
     let report =
         run([json!({ "type": "user", "id": 1 }), json!({ "type": "user", "id": 2, "deleted": true })], 20);
     assert!(report.contains("1 new message,"), "{report}");
+    assert!(report.contains("their authors were deleted here: 1\n"), "{report}");
     let lines = parsed(&export(&cluster, folder, "after", &[]));
     assert_eq!(lines.iter().find(|line| line["id"] == "21").unwrap()["user"], "minji");
     assert_eq!(lines.iter().filter(|line| line["type"] == "user").count(), 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_user_whom_one_file_has_called_deleted_keeps_messages_and_reactions_in_later_files() {
+    let folder = TempDir::new().unwrap();
+    let (cluster, folder) = (cluster(1, folder.path()).await, folder.path());
+    let run = |jun: Value, id: u64| {
+        let at_ms = 1_700_000_000_000_u64;
+        let lines = [
+            json!({ "type": "madang", "version": 1, "source": "shop" }),
+            jun,
+            json!({ "type": "user", "id": "minji" }),
+            json!({ "type": "room", "id": "r", "kind": "group" }),
+            json!({ "type": "message", "room": "r", "id": 1, "at_ms": at_ms, "user": "minji", "text": "hi",
+                    "reactions": [{ "emoji": "👍", "users": ["jun"] }] }),
+            json!({ "type": "message", "room": "r", "id": id, "at_ms": at_ms + id, "user": "jun", "text": "ho" }),
+        ];
+        let path = folder.join("history.jsonl");
+        fs::write(&path, lines.iter().map(|line| format!("{line}\n")).collect::<String>()).unwrap();
+        import(&cluster, &path)
+    };
+    run(json!({ "type": "user", "id": "jun", "deleted": true }), 2);
+    let report = run(json!({ "type": "user", "id": "jun" }), 3);
+    assert!(report.contains("1 new message,"), "{report}");
+    let lines = parsed(&export(&cluster, folder, "after", &[]));
+    let liked = lines.iter().find(|line| line["id"] == "1").unwrap();
+    assert_eq!(liked["reactions"], json!([{ "emoji": "👍", "users": ["jun"] }]));
 }
 
 #[tokio::test(flavor = "multi_thread")]

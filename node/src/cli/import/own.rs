@@ -79,13 +79,14 @@ pub(super) async fn run(mut file: OwnFile, args: ImportArgs) -> anyhow::Result<C
     }
 
     people.create(node, &file.users.keys().collect::<BTreeSet<_>>()).await?;
+    let mut refusals = accounts::describe(node, &file, &people).await?;
     let accounts = FileAccounts::of(node, &file, &people).await?;
     let mut spooler = RoomSpooler::new(file.header.source.clone(), &accounts)?;
     file.for_each(|line| spooler.line(line))?;
+    let forgotten_messages = spooler.forgotten_messages;
     let (spool, blocks) = spooler.finish()?;
-    let mut refusals = accounts::describe(node, &file, &people).await?;
     refusals.extend(accounts::block(node, blocks).await?);
-    let mut report = OwnReport::new(&mut file, refusals);
+    let mut report = OwnReport::new(&mut file, refusals, forgotten_messages);
     lanes::send(node, spool, &mut report).await?;
     print(&report.text())?;
     Ok(report.end())

@@ -140,10 +140,13 @@ pub async fn note_addresses(node: &Operator, people: Vec<ExportedAddress>) -> Re
     ask(node, &ImportRequest::NoteAddresses(people)).await.map(drop)
 }
 
-/// Those of these accounts that were deleted with all that they had written.
-pub async fn erased(node: &Operator, users: Vec<UserId>) -> Result<Vec<UserId>, ClusterError> {
-    match ask(node, &ImportRequest::Erased(users)).await? {
-        ImportAnswer::People(erased) => Ok(erased),
+/// Those of these deleted accounts that get nothing from an import.
+pub async fn forgotten(
+    node: &Operator,
+    deleted: Vec<(IdentityId, UserId)>,
+) -> Result<Vec<UserId>, ClusterError> {
+    match ask(node, &ImportRequest::Forgotten(deleted)).await? {
+        ImportAnswer::People(forgotten) => Ok(forgotten),
         other => Err(odd(&other)),
     }
 }

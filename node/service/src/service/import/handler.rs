@@ -45,7 +45,7 @@ async fn answer(service: &Service, request: ImportRequest) -> Result<ImportAnswe
         }
         ImportRequest::Describe(accounts) => service.describe_accounts(accounts).await,
         ImportRequest::Blocks(blocks) => service.import_blocks(blocks).await,
-        ImportRequest::Erased(users) => service.erased_among(users).await,
+        ImportRequest::Forgotten(deleted) => service.forgotten_among(deleted).await,
         ImportRequest::TextBytesMax => Ok(ImportAnswer::Done(service.text_bytes_max() as u64)),
         ImportRequest::Forecast(people) => {
             service.check_transfers_format()?;

@@ -1,7 +1,7 @@
 //! What madang's own format says of accounts beside their names, and whom they block.
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_model::id::UserId;
+use madang_model::id::{IdentityId, UserId};
 use madang_model::row::{CustomData, Findable, ReadPrivacy, Switch, Until, UserPermit, UserRow};
 use madang_rules::account::NO_PASSWORD;
 use madang_rules::command::{AccountOp, Authority, ContactOp, ServerAccountOp, StaffOp};
@@ -39,6 +39,11 @@ pub struct ImportedBlock {
     pub user: UserId,
     pub blocked: UserId,
     pub to: Switch,
+}
+
+/// It has a name once a file has called the person deleted. Later files need not repeat that.
+fn deletion_at_source(identity: &IdentityId) -> IdentityId {
+    derived("deleted by an import", identity)
 }
 
 impl Service {
@@ -81,19 +86,27 @@ impl Service {
         }
     }
 
-    /// Those of these accounts that were deleted with all that they had written.
-    pub(super) async fn erased_among(&self, users: Vec<UserId>) -> Result<ImportAnswer, ServiceError> {
-        let (readers, mut erased) = (self.readers(), Vec::new());
-        for user in users {
-            if readers.of_user(&user).await?.is_erased(&user).await? {
-                erased.push(user);
+    /// Those of these deleted accounts that were deleted only here, or with all that they had written.
+    pub(super) async fn forgotten_among(
+        &self,
+        deleted: Vec<(IdentityId, UserId)>,
+    ) -> Result<ImportAnswer, ServiceError> {
+        let (readers, mut forgotten) = (self.readers(), Vec::new());
+        for (identity, user) in deleted {
+            let is_deleted_at_source = self.identity_name(&deletion_at_source(&identity)).await?.is_some();
+            if !is_deleted_at_source || readers.of_user(&user).await?.is_erased(&user).await? {
+                forgotten.push(user);
             }
         }
-        Ok(ImportAnswer::People(erased))
+        Ok(ImportAnswer::People(forgotten))
     }
 
     async fn describe_account(&self, details: DescribedAccount) -> Result<(), ServiceError> {
         let Some(user) = self.described_user(&details.person).await? else { return Ok(()) };
+        let deletion = deletion_at_source(&details.person.identity);
+        if details.is_deleted && self.identity_name(&deletion).await?.is_none() {
+            self.assign(&deletion, user.clone()).await?;
+        }
         let row = self.readers().of_user(&user).await?.user(&user).await?;
         let Some(row) = row.filter(|row| !row.is_deleted()) else { return Ok(()) };
         if details.is_deleted {

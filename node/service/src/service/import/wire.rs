@@ -106,9 +106,9 @@ pub enum ImportRequest {
     /// How long the text of a message may be.
     #[serde(rename = "22")]
     TextBytesMax,
-    /// Which of these accounts were erased.
+    /// Which of these deleted accounts get nothing from an import.
     #[serde(rename = "23")]
-    Erased(Vec<UserId>),
+    Forgotten(Vec<(IdentityId, UserId)>),
 }
 
 /// The mail address of somebody in an export.

@@ -28,18 +28,20 @@ pub(super) struct FileAccount {
     pub(super) reading: ReadPrivacy,
     /// Whether it is deleted, here or in the file.
     pub(super) is_deleted: bool,
-    /// Whether it was deleted here, perhaps because its user asked to be forgotten. Then nothing of it is imported.
+    /// Whether it was erased, or deleted only here, perhaps because its user asked to be forgotten. Then nothing of it is imported.
     pub(super) is_forgotten: bool,
 }
 
 impl FileAccounts {
+    /// It comes after [`describe`], by which the cluster learns whom the file calls deleted.
     pub(super) async fn of(node: &Operator, file: &OwnFile, people: &ImportedPeople) -> anyhow::Result<Self> {
         let deleted = people.0.values().filter(|planned| planned.source == AccountSource::Deleted);
-        let deleted: Vec<UserId> = deleted.map(|planned| planned.account.clone()).collect();
-        let mut erased = HashSet::new();
-        for users in deleted.chunks(PEOPLE_AT_ONCE_MAX) {
-            erased.extend(
-                patiently(async || client::erased(node, users.to_vec()).await).await.map_err(stopped)?,
+        let deleted =
+            Vec::from_iter(deleted.map(|planned| (planned.person.identity, planned.account.clone())));
+        let mut forgotten = HashSet::new();
+        for page in deleted.chunks(PEOPLE_AT_ONCE_MAX) {
+            forgotten.extend(
+                patiently(async || client::forgotten(node, page.to_vec()).await).await.map_err(stopped)?,
             );
         }
 
@@ -52,7 +54,7 @@ impl FileAccounts {
                 display_name: planned.person.display_name.clone(),
                 reading: reading(line),
                 is_deleted: is_deleted_here || line.deleted,
-                is_forgotten: (is_deleted_here && !line.deleted) || erased.contains(&planned.account),
+                is_forgotten: forgotten.contains(&planned.account),
             };
             accounts.insert(id.clone(), account);
         }

@@ -24,6 +24,7 @@ pub(super) struct OwnReport<'a> {
     rooms_deleted_here: u64,
     deletions_without_room: u64,
     deleted_rooms: u64,
+    forgotten_messages: u64,
     refusals: Vec<String>,
     refused: usize,
 }
@@ -58,7 +59,7 @@ pub(super) fn contents(summary: &OwnSummary, people: &ImportedPeople) -> String 
 }
 
 impl<'a> OwnReport<'a> {
-    pub(super) fn new(file: &'a mut OwnFile, mut refusals: Vec<String>) -> Self {
+    pub(super) fn new(file: &'a mut OwnFile, mut refusals: Vec<String>, forgotten_messages: u64) -> Self {
         let refused = refusals.len();
         refusals.truncate(NAMED_MAX);
         Self {
@@ -67,6 +68,7 @@ impl<'a> OwnReport<'a> {
             rooms_deleted_here: 0,
             deletions_without_room: 0,
             deleted_rooms: 0,
+            forgotten_messages,
             refusals,
             refused,
         }
@@ -81,6 +83,7 @@ impl<'a> OwnReport<'a> {
             (self.deleted_rooms, "Rooms that are now deleted"),
             (unknown_messages, "Replies and read markers that name a message which their room does not have"),
             (kept_out, "Members who stay out, since they have left or were removed or banned"),
+            (self.forgotten_messages, "Messages that are left out, since their authors were deleted here"),
             (self.rooms_deleted_here, "Rooms that are left out, since they were deleted here"),
             (
                 self.deletions_without_room,

@@ -40,6 +40,8 @@ pub(super) struct RoomSpooler<'a> {
     spool: RoomSpool,
     blocks: RecordFile,
     room: Option<RoomLines>,
+    /// Messages that were left out, since their authors are forgotten.
+    pub(super) forgotten_messages: u64,
 }
 
 /// What is known of the room whose lines are coming. Of two lines about the same, the later one counts.
@@ -54,7 +56,8 @@ struct RoomLines {
 
 impl<'a> RoomSpooler<'a> {
     pub(super) fn new(source: SourceId, accounts: &'a FileAccounts) -> io::Result<Self> {
-        Ok(Self { source, accounts, spool: RoomSpool::new()?, blocks: RecordFile::new()?, room: None })
+        let (spool, blocks) = (RoomSpool::new()?, RecordFile::new()?);
+        Ok(Self { source, accounts, spool, blocks, room: None, forgotten_messages: 0 })
     }
 
     pub(super) fn line(&mut self, line: TransferLine) -> anyhow::Result<()> {
@@ -128,7 +131,11 @@ impl<'a> RoomSpooler<'a> {
     }
 
     fn message(&mut self, room: &mut RoomLines, line: &MessageLine) -> anyhow::Result<()> {
-        let Some(message) = messages::merged(line, self.accounts).filter(|_| !room.line.deleted) else {
+        if room.line.deleted {
+            return Ok(());
+        }
+        let Some(message) = messages::merged(line, self.accounts) else {
+            self.forgotten_messages += 1;
             return Ok(());
         };
         self.start(room, line.at_ms)?;
