@@ -141,7 +141,8 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
     // Each node would read the certificate authorities of the system several times, and calls nobody.
     command.env("SSL_CERT_FILE", "/dev/null").env_remove("SSL_CERT_DIR");
     let (mut child, began) = (command.spawn().expect("a process"), Instant::now());
-    let hangs_after = HANGS_AFTER * u32::from(run.nodes.map_or(1, |nodes| nodes.div_ceil(MACHINES_MAX)));
+    let nodes = run.script.map(|position| scripts::at(position).1().plan.nodes).or(run.nodes);
+    let hangs_after = HANGS_AFTER * u32::from(nodes.map_or(1, |nodes| nodes.div_ceil(MACHINES_MAX)));
     while child.try_wait().expect("a process").is_none() && began.elapsed() < hangs_after {
         thread::sleep(LOOK_EVERY);
     }
