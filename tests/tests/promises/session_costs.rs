@@ -1,5 +1,5 @@
 //! Promise: real nodes keep the bounds that `tests/sim/src/scripts/session_costs.rs` sets for a session's messages between nodes.
-//! The counts are printed by kind, also for nodes that have no other session and so must first open the feeds of all shards.
+//! As there, each node has another session, and so follows all feeds throughout. The counts are printed by kind.
 
 use std::array;
 use std::time::Duration;
@@ -16,6 +16,8 @@ const ROOMS: usize = 200;
 const ACTION_TAKES: Duration = Duration::from_millis(500);
 /// Idle nodes send hundreds of messages a second, in a period of 2 s. Only counts over a multiple of that can be compared.
 const COUNTED_FOR: Duration = Duration::from_secs(6);
+/// Upkeep with a longer period, such as the comparison of files, falls into some counts. The median leaves it out.
+const ROUNDS: usize = 3;
 /// The first counts all messages. The next two count requests, which cause two messages each.
 const KINDS: [&str; 4] = ["link_bulk_messages", "served_requests", "feed_asks", "feed_events"];
 /// Work that is put off would count for a later action.
@@ -48,14 +50,19 @@ async fn a_session_stays_within_its_messages_between_eighteen_nodes() {
         bystander.open_room(url, "porch").await;
     }
 
-    println!("At nodes without other sessions:");
-    count_sessions(&urls, &guests).await;
-
-    println!("At nodes that follow all feeds:");
     let _connections = join_all(urls.iter().map(|url| bystander.listen(url))).await;
-    let (connect, disconnect) = count_sessions(&urls, &guests).await;
+    let (mut connects, mut disconnects) = ([0.0; ROUNDS], [0.0; ROUNDS]);
+    for round in 0..ROUNDS {
+        (connects[round], disconnects[round]) = count_sessions(&urls, &guests).await;
+    }
+    let (connect, disconnect) = (median(connects), median(disconnects));
     assert!(connect <= 320.0, "{connect:.0} messages for a connect");
     assert!(disconnect <= 150.0, "{disconnect:.0} messages for a disconnect");
+}
+
+fn median(mut counts: [f64; ROUNDS]) -> f64 {
+    counts.sort_by(f64::total_cmp);
+    counts[ROUNDS / 2]
 }
 
 /// Returns the messages for a connect, and those for a disconnect.

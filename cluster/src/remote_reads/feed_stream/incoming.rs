@@ -31,6 +31,8 @@ use crate::router::ClusterRouter;
 const FRAMES_MAX: usize = 32 * 1024;
 /// With more topics, a stream begins as the whole feed, so that it does not wait for their list.
 const OPENING_TOPICS_MAX: usize = 1_000;
+/// So many topics are about 4 KB, which hold up no confirmation on a slow line.
+const FEW_TOPICS: usize = 100;
 /// With so many requests under way, new topics wait for the next frame or response, and then share a request.
 const REQUESTS_EAGER: usize = 8;
 /// With so many, everything waits.
@@ -191,14 +193,20 @@ impl<'a> IncomingStream<'a> {
         Ok(())
     }
 
-    /// Asks for a confirmation. Removed topics, or the next part of a long list, follow behind it.
+    /// Asks for a confirmation. A few removed topics share its request. Any other change follows behind it.
     fn confirm(&mut self, receiver: &mut FeedReceiver) -> Result<(), ClusterError> {
         let now = Instant::now();
         self.add_topics(receiver)?;
-        self.send(receiver.control(None), Some(receiver.asks(now)));
+        let asked = Some(receiver.asks(now));
         match self.next_topics()? {
-            TopicChange::Changed { added, removed } if added.is_empty() && removed.is_empty() => {}
-            change => self.send(receiver.control(Some(change)), None),
+            TopicChange::Changed { added, removed } if added.is_empty() && removed.len() <= FEW_TOPICS => {
+                let change = (!removed.is_empty()).then_some(TopicChange::Changed { added, removed });
+                self.send(receiver.control(change), asked);
+            }
+            change => {
+                self.send(receiver.control(None), asked);
+                self.send(receiver.control(Some(change)), None);
+            }
         }
         Ok(())
     }
