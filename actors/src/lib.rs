@@ -1,8 +1,8 @@
 //! The actors of a node: sessions, rooms and presence. The crate sits between a node's sockets and the cluster's replicated
 //! state machines. The operations of clients stand above it, in `madang_service`.
 //!
-//! It limits rates, caches and forwards. All its state is soft: a failed actor is restarted and recovers from the cluster's
-//! log, so no acknowledged message is lost. Every node runs the same actors.
+//! It limits rates, caches and forwards. All its state is soft: it is rebuilt from the cluster's log, so a failure
+//! loses no acknowledged message. Every node runs the same actors.
 //!
 //! ```text
 //! down  session → room::router → room::actor (on the shard's leader) → raft log
@@ -27,13 +27,14 @@
 //! - [`signals`]: what is pushed and never stored
 //! - [`feed`]: an event's way up, from a shard to this node's threads
 //! - [`presence`]: who is online
-//! - [`session`]: what serves connections
+//! - [`session`]: what serves connections. A connection's own actor is in `madang_node`, with its socket
 //! - [`runtime`]: the port to the cluster, replies, restarts, options and errors
 //!
-//! [`actors`] starts and stops all of them, and `supervisor` restarts one that fails.
+//! [`actors`] starts and stops all of them, and `supervisor` restarts a router or dispatcher that fails. A failed hub ends
+//! the node.
 //!
-//! Absent on purpose: sockets and JSON, which belong to the node, and decisions about rooms and accounts, which the cluster's
-//! state machines make. No actor blocks on a reply of another actor.
+//! Absent on purpose: accepting and reading sockets, and JSON, which belong to the node, and decisions about rooms and
+//! accounts, which the cluster's state machines make. No actor blocks on a reply of another actor.
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 

@@ -1,5 +1,5 @@
 //! A command's way down: from the [`handle`] of this node's rooms through the shard's `router` to the room's `actor`, which
-//! runs on the shard's leader and submits the command to raft.
+//! submits the command to raft on the shard's leader. On other nodes it only serves reads.
 //!
 //! The room's actor admits or refuses commands ([`rate_limit`]), measures the room's `heat` ([`hot_rooms`]), caches the newest
 //! events, and sums up the [`crowd`]. It holds soft state only. The replicated state machine decides on order, membership and

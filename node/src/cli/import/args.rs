@@ -37,8 +37,8 @@ pub(in crate::cli) struct ImportArgs {
 /// What the operator says of an export.
 #[derive(Debug, Default, clap::Args)]
 pub(super) struct ImportChoices {
-    /// Map a person in the export to an account; may be repeated. NAME is a user name, an id, or a name in
-    /// KakaoTalk
+    /// Map a person in the export to an account; may be repeated. NAME is the `id` in madang's format, and
+    /// otherwise a user name, an id, or a name in KakaoTalk
     #[arg(long = "user", value_name = "NAME=ACCOUNT", value_parser = person_and_account)]
     pub(super) users: Vec<(String, UserId)>,
 

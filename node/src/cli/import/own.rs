@@ -109,7 +109,10 @@ impl ReceivingCluster {
 
 fn chosen_accounts(file: &OwnFile, choices: &ImportChoices) -> anyhow::Result<HashMap<String, UserId>> {
     for (id, _) in &choices.users {
-        ensure!(file.users.contains_key(id), "--user: no user of the file has the id `{id}`");
+        ensure!(
+            file.users.contains_key(id),
+            "--user: no user of the file has the id `{id}`. In this format it takes ID=ACCOUNT"
+        );
     }
     Ok(choices.users.iter().cloned().collect())
 }

@@ -83,7 +83,10 @@ impl<'a> OwnReport<'a> {
             (self.deleted_rooms, "Rooms that are now deleted"),
             (unknown_messages, "Replies and read markers that name a message which their room does not have"),
             (kept_out, "Members who stay out, since they have left or were removed or banned"),
-            (self.forgotten_messages, "Messages that are left out, since their authors were deleted here"),
+            (
+                self.forgotten_messages,
+                "Messages that are not added or changed, since their authors were deleted here",
+            ),
             (self.rooms_deleted_here, "Rooms that are left out, since they were deleted here"),
             (
                 self.deletions_without_room,
