@@ -212,6 +212,10 @@ pub struct Unread {
     #[serde(skip_serializing_if = "is_zero")]
     #[schema(required = false)]
     pub threads: u64,
+    /// The sum of the rooms' `read_version`. If a client has the same sum, it has missed no change of a marker. Absent if 0.
+    #[serde(skip_serializing_if = "is_zero")]
+    #[schema(required = false)]
+    pub read_version: u64,
     /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]

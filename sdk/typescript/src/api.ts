@@ -3637,6 +3637,8 @@ export interface Unread {
   mentions: number;
   /** Present and true while a shard cannot be read at all: its rooms are not counted. Then `stale` is true too. */
   partial?: boolean;
+  /** The sum of the rooms' `read_version`. If a client has the same sum, it has missed no change of a marker. Absent if 0. */
+  read_version?: number;
   /** The number of rooms with unread messages. */
   rooms: number;
   /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */

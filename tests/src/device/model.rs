@@ -184,6 +184,9 @@ impl Model {
         for (name, index) in [("unread_in_threads", 2), ("threads", 3)] {
             set(&mut totals, name, (sum(index) > 0).then(|| json!(sum(index))));
         }
+        let own = rooms.values().map(|room| &room["head"]["my"]).filter(|my| my["state"] == "joined");
+        let read_version: u64 = own.filter_map(|my| my["read_version"].as_u64()).sum();
+        set(&mut totals, "read_version", (read_version > 0).then(|| json!(read_version)));
         let is_blocked = |(room, seq): &&(String, u64)| {
             self.message(room, *seq).is_some_and(|message| self.blocks.contains(text(message, "user")))
         };

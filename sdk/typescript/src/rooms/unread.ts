@@ -181,21 +181,24 @@ export class UnreadCounter {
 
   /**
    * Counts the rooms again: all of them after a block, and after a break as many as it takes to be sure. Equal totals
-   * alone prove nothing, since another device may have read one room and marked another as unread. They do if the
-   * rooms that had unread messages are right as well.
+   * alone prove nothing, since another device may have read one room and marked another as unread. They do if no
+   * marker has changed unheard, or if the rooms that had unread messages are right as well.
    */
   async recountAll(when: 'always' | 'after a break'): Promise<void> {
     const { call, onStale, onUnlisted } = this.#options;
     const totals = when === 'always' ? null : await call('unread', {});
     // Totals that lack a shard prove nothing, whether they differ or not.
     if (totals?.stale) return onStale?.();
-    const sum = (name: 'unread' | 'mentions') =>
-      [...this.#rooms.values()].reduce((all, { counts }) => all + counts[name], 0);
-    const differs = () => totals !== null && (totals.unread !== sum('unread') || totals.mentions !== sum('mentions'));
+    const sum = (of: (room: RoomCounter) => number) => [...this.#rooms.values()].reduce((all, one) => all + of(one), 0);
+    const differs = (name: 'unread' | 'mentions') =>
+      totals !== null && totals[name] !== sum(({ counts }) => counts[name]);
+    const hasAllMarkers = () =>
+      totals !== null && (totals.read_version ?? 0) === sum(({ told }) => told.read_version ?? 0);
     const doubted = [...this.#rooms].filter(([, { counts }]) => totals === null || counts.unread > 0);
     const left = new Set(doubted.map(([id]) => id));
     let next: string | null | undefined;
-    while ((left.size > 0 || differs()) && next !== null) {
+    const isSure = () => !differs('unread') && !differs('mentions') && (left.size === 0 || hasAllMarkers());
+    while (!isSure() && next !== null) {
       const page = await call('rooms', { limit: ROOMS_PAGE, ...(next && { next }) });
       for (const room of page.rooms) {
         left.delete(room.room);

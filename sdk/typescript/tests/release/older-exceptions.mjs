@@ -26,21 +26,27 @@ export const UPGRADE_STEPS = {
  * an entry that no longer does fails too. A new entry needs a corrected wrong result or a closed hole as `why`.
  */
 export const FAILING = {
-  tests: Object.fromEntries(
-    [
-      'a reset link comes by STARTTLS, with no words of the user before it',
-      'a reset link that was refused holds no other back, and a 451 is tried again',
-      ...['offers no STARTTLS', 'has a certificate of an unknown authority', 'refuses the password'].map(
-        (fault) => `a server that ${fault} gets no mail, which is logged and counted`,
-      ),
-    ].map((name) => [
-      name,
-      {
-        says: /\d (sent|failed)/,
-        why: 'It ends by reading the metrics of a published server, as a stranger behind a bare proxy could.',
-      },
-    ]),
-  ),
+  tests: {
+    ...Object.fromEntries(
+      [
+        'a reset link comes by STARTTLS, with no words of the user before it',
+        'a reset link that was refused holds no other back, and a 451 is tried again',
+        ...['offers no STARTTLS', 'has a certificate of an unknown authority', 'refuses the password'].map(
+          (fault) => `a server that ${fault} gets no mail, which is logged and counted`,
+        ),
+      ].map((name) => [
+        name,
+        {
+          says: /\d (sent|failed)/,
+          why: 'It ends by reading the metrics of a published server, as a stranger behind a bare proxy could.',
+        },
+      ]),
+    ),
+    'a client of openapi-typescript signs up, sends a picture, reads history and hears by polling': {
+      says: /chat\.mts\(55,21\): error TS2345/,
+      why: 'It generates its types again. Events and pushes are no unions now, since other generators lost routes over them. The changelog has the step.',
+    },
+  },
   examples: Object.fromEntries(
     ['tune.configured.fixed', 'tunables.configured.fixed', 'set_community.configured.fixed', 'remove_logo.fixed'].map(
       (place) => [

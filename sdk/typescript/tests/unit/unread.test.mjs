@@ -85,37 +85,48 @@ test('the server is asked once after changes of what is unread, and after a brea
   await counter.recountAll('after a break');
   server.my = { ...server.my, read_seq: 2, unread: 3, read_version: 1 };
   await counter.recountAll('after a break');
-  assert.deepEqual([server.asked, numbers()[0]], [['room', 'unread', 'rooms', 'unread', 'rooms'], 3]);
+  assert.deepEqual([server.asked, numbers()[0]], [['room', 'unread', 'unread', 'rooms'], 3]);
 });
 
 test('after a break a long list is read as far as it takes to be sure', async () => {
   // What is unread before and after the break, how many rooms the client has loaded, and the pages that it reads.
   for (const [before, after, loaded, pages] of [
     [{}, {}, 250, 0],
-    [{ 3: 2 }, { 3: 2 }, 250, 1],
+    [{ 240: 2 }, { 240: 2 }, 250, 0],
     [{ 3: 2 }, { 120: 2 }, 250, 2],
     [{ 240: 1 }, { 3: 1 }, 250, 3],
     [{}, { 120: 2 }, 100, 3],
   ]) {
-    const rooms = (unread, read_version) =>
+    const changed = Object.keys({ ...before, ...after }).filter((room) => before[room] !== after[room]);
+    const rooms = (unread, marked) =>
       Array.from({ length: 250 }, (_, n) => ({
         ...{ room: String(n), members: 2, last_seq: 5 },
-        my: { state: 'joined', read_seq: 5 - (unread[n] ?? 0), read_version, unread: unread[n] ?? 0, mentions: 0 },
+        my: {
+          state: 'joined',
+          read_seq: 5 - (unread[n] ?? 0),
+          read_version: marked.includes(String(n)) ? 1 : 0,
+          unread: unread[n] ?? 0,
+          mentions: 0,
+        },
       }));
     const known = {};
     let asked = 0;
     const counter = new UnreadCounter({
       async call(operation, { next = 0, limit }) {
-        if (operation === 'unread') return { unread: Object.values(after)[0] ?? 0, mentions: 0 };
+        if (operation === 'unread')
+          return { unread: Object.values(after)[0] ?? 0, mentions: 0, read_version: changed.length };
         asked += 1;
-        return { rooms: rooms(after, 1).slice(next, next + limit), next: next + limit < 250 ? next + limit : null };
+        return {
+          rooms: rooms(after, changed).slice(next, next + limit),
+          next: next + limit < 250 ? next + limit : null,
+        };
       },
       me: () => 'minji',
       isBlocked: () => false,
       onCounts: (room, { unread }) => (unread > 0 ? Object.assign(known, { [room]: unread }) : delete known[room]),
       onUnlisted: (room) => Object.assign(known, { [room]: after[room] }),
     });
-    for (const room of rooms(before, 0).slice(0, loaded)) counter.loaded(room);
+    for (const room of rooms(before, []).slice(0, loaded)) counter.loaded(room);
     await counter.recountAll('after a break');
     assert.deepEqual([known, asked], [after, pages]);
   }

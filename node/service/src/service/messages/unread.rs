@@ -34,14 +34,14 @@ impl Service {
         let rooms = readers.joined_rooms(&caller.user).await?;
         readers.share_blocks_of(&caller.user).await;
         let sums = readers.look_up_available(&UNREAD_SUMS, &caller.user, readers.by_shard(rooms)).await?;
-        let [rooms, unread, mentions, unread_in_threads, threads] =
+        let [rooms, unread, mentions, unread_in_threads, threads, read_version] =
             std::array::from_fn(|index| sums.iter().filter_map(|sums| sums.get(index)).sum());
         let (stale, partial) = readers.stale_and_partial();
-        Ok(Unread { rooms, unread, mentions, unread_in_threads, threads, stale, partial })
+        Ok(Unread { rooms, unread, mentions, unread_in_threads, threads, read_version, stale, partial })
     }
 }
 
-lookup!(UNREAD_SUMS version 1 (readers, user: UserId, (shard, rooms): (ShardId, Vec<RoomId>)) -> [u64; 5] {
+lookup!(UNREAD_SUMS version 1 (readers, user: UserId, (shard, rooms): (ShardId, Vec<RoomId>)) -> [u64; 6] {
     let rooms = readers.counted_rooms(user, (*shard, rooms), |_| true).await?;
     let sum = |of: fn(&UnreadCounts) -> u64| rooms.iter().map(|room| of(&room.counts)).sum();
     Ok([
@@ -50,6 +50,7 @@ lookup!(UNREAD_SUMS version 1 (readers, user: UserId, (shard, rooms): (ShardId, 
         sum(|counts| counts.mentions),
         sum(|counts| counts.unread_in_threads),
         sum(|counts| counts.threads.iter().filter(|thread| thread.unread > 0).count() as u64),
+        sum(|counts| counts.version),
     ])
 });
 
