@@ -39,7 +39,10 @@ mod older_releases {
             cluster.wait_whole(WHOLE_WITHIN).await;
             cluster.wait_balanced().await;
             for url in cluster.urls() {
-                let found = patiently(LIMIT, || lists.read(&url)).await.expect("current lists");
+                let mut found = patiently(LIMIT, || lists.read(&url)).await.expect("current lists");
+                // The release before has no such field in the totals.
+                let (_, totals) = found.iter_mut().find(|(path, _)| path == "/v1/me/unread").unwrap();
+                totals.as_object_mut().unwrap().remove("read_version");
                 FullLists::assert_same(&found, &expected, &url);
             }
         }
